@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The command line as a function from arguments to an exit code.
+/// The entry point of the command line: parses the arguments, runs the command, and returns the exit code.
 public final class Cli {
     /// The exit code that a shell reports for a program ended by SIGPIPE, such as the docker client.
     private static final int SIGPIPE_EXIT_CODE = 128 + 13;
@@ -53,13 +53,17 @@ public final class Cli {
     private final CommandLine commandLine;
     private final Dependencies surroundings;
 
-    /// @param extraCommands commands of other modules, in the order of the help
+    /// Creates a command line that connects to a real daemon.
+    ///
+    /// @param extraCommands the commands of other modules, in the order of the help
     public Cli(List<Subcommand> extraCommands) {
         this(extraCommands, Dependencies.REAL);
     }
 
-    /// @param extraCommands commands of other modules, in the order of the help
-    /// @param surroundings replacements for a simulated cluster
+    /// Creates a command line with replaceable external dependencies.
+    ///
+    /// @param extraCommands the commands of other modules, in the order of the help
+    /// @param surroundings the real dependencies, or the replacements for a simulated cluster
     public Cli(List<Subcommand> extraCommands, Dependencies surroundings) {
         this.surroundings = surroundings;
         Commands commands = new Commands(extraCommands);
@@ -95,7 +99,7 @@ public final class Cli {
         }
     }
 
-    /// Runs one command line.
+    /// Runs one command line with these streams and environment variables, printing any failure to stderr.
     ///
     /// @return the exit code
     public int run(List<String> words, Map<String, String> environment, Streams streams) {

@@ -21,8 +21,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// Runs frequent commands once against a fake daemon, so that the class cache contains their classes. The results
-/// are discarded.
+/// Runs frequent commands once against a fake daemon, so that the JVM's class cache contains the classes involved.
+/// The results are discarded.
 public final class CommandWarmUp {
     private static final String SAMPLE_NODE = """
             {"ID":"a1","Version":{"Index":1},"CreatedAt":"2026-01-01T00:00:00.5Z","UpdatedAt":"2026-01-01T00:00:00Z",
@@ -92,14 +92,14 @@ public final class CommandWarmUp {
 
     private CommandWarmUp() {}
 
-    /// Returns when every command has run.
+    /// Runs the frequent commands against a fake daemon, and blocks until all have finished.
     ///
-    /// @param extraCommands commands of other modules, which are looked up but not run
+    /// @param extraCommands the commands of other modules, which are looked up but not run
     public static void run(List<Subcommand> extraCommands) throws IOException {
         run(extraCommands, COMMANDS, "");
     }
 
-    /// The commands that read compose files.
+    /// Runs the commands that read compose files against a fake daemon.
     public static void runComposeCommands(List<Subcommand> extraCommands) throws IOException {
         run(
                 extraCommands,
@@ -129,9 +129,9 @@ public final class CommandWarmUp {
         }
     }
 
-    /// The same request over TLS, with the variables from `panal machine env`.
+    /// Runs `node ls` against a fake daemon over TLS, with the environment variables of `panal machine env`.
     ///
-    /// @param certificates a machine's directory
+    /// @param certificates a machine's certificate directory
     public static void runOverTls(Path certificates) throws IOException {
         try (var server = RehearsalServer.start(certificates, CommandWarmUp::serveRequests)) {
             var variables = Map.of(
@@ -180,7 +180,8 @@ public final class CommandWarmUp {
         }
     }
 
-    /// Reads a request's head, and skips its body.
+    /// Reads an HTTP request's line and headers, and discards the body. Returns an empty string at the end of the
+    /// stream.
     private static String readRequestHead(InputStream in) throws IOException {
         var head = new StringBuilder();
         while (head.indexOf("\r\n\r\n") < 0) {

@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// The commands by their first word. Each is created only when it is needed.
+/// Looks up the top-level commands by name, creating each lazily.
 final class Commands implements Subcommand.Lookup {
     static final List<String> TITLES = List.of("Swarm Commands", "Commands");
     static final List<List<String>> NAMES = List.of(

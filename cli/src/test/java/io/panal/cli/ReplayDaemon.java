@@ -20,7 +20,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/// A daemon with recorded answers: each request gets the next recorded answer to the same request.
+/// A fake daemon that replays recorded HTTP exchanges: each request gets the next recorded response to the same
+/// request.
 final class ReplayDaemon implements AutoCloseable {
     private final ServerSocketChannel server;
     private final List<JsonObject> exchanges;
@@ -35,7 +36,7 @@ final class ReplayDaemon implements AutoCloseable {
         Thread.ofVirtual().start(this::accept);
     }
 
-    /// Requests without a recording, and bodies that differ from the recorded ones.
+    /// Returns descriptions of the requests that have no recording, or whose body differs from the recording.
     List<String> mismatches() {
         return mismatches;
     }

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Commands recorded with the docker client 28.2.2 and dockerd 20.10.24. For the same arguments, panal must send
-/// the same requests, and have the same output and exit code.
+/// Replays commands recorded with the docker client 28.2.2 and dockerd 20.10.24. For the same arguments, panal
+/// must send the same requests, and produce the same output and exit code.
 class TranscriptTest {
     private static final Path TRANSCRIPTS =
             Path.of(System.getProperty("panal.transcripts", "src/test/resources/transcripts"));
@@ -74,7 +74,8 @@ class TranscriptTest {
         return help.replaceAll("(?m)^ +--(allow list|copy-nodes|log-keep|log-keep-size|removed) .*\\n", "");
     }
 
-    /// Replaces the program's name, but not in messages from the daemon.
+    /// Converts docker's recorded output to panal's expected output: replaces the program's name, except in
+    /// messages from the daemon.
     private static String toExpectedOutput(String text) {
         var lines = new ArrayList<String>();
         for (String line : text.replace("\r\n", "\n").split("\n", -1)) {
@@ -84,7 +85,8 @@ class TranscriptTest {
         return normalizeOutput(String.join("\n", lines));
     }
 
-    /// Replaces times, and ignores the number of polls.
+    /// Makes output independent of timing: masks relative times, and collapses the lines that repeated polls
+    /// print.
     private static String normalizeOutput(String text) {
         String timeless = text.replaceAll("([Ll]ess than a second|[Aa]bout an? \\w+|\\d+ \\w+) ago *", "AGO ")
                 .replaceAll("Waiting \\d seconds", "Waiting N seconds");

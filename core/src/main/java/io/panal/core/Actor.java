@@ -4,16 +4,19 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/// A part of Panal that receives events and returns effects: the work that it wants done.
+/// A state machine that consumes events and returns effects, which describe actions for the caller to perform.
 ///
-/// The daemon runs each actor on a thread of its own, with one mailbox. The simulator runs all actors on one
+/// The daemon runs each actor on a dedicated thread with a mailbox. The simulator runs all actors on a single
 /// thread.
 ///
-/// @param <E> the events that it receives
-/// @param <F> the effects that it returns, in the order in which they must be carried out
+/// @param <E> the type of the events
+/// @param <F> the type of the effects, which are returned in execution order
 public interface Actor<E, F> {
+    /// Handles an event at the time `now`, and returns the effects in the order in which the caller must perform
+    /// them.
     List<F> on(E event, Instant now);
 
-    /// When to call the actor even if no event arrives; empty if it only waits for events.
+    /// Returns the time at which the actor must be called even without an event; empty if the actor only waits for
+    /// events.
     Optional<Instant> wakeAt();
 }

@@ -5,13 +5,15 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The last few jumps of an actor's time, earliest first.
+/// The most recent forward jumps of an actor's clock, earliest first.
 public record ClockJumps(List<Jump> known) {
     public static final ClockJumps NONE = new ClockJumps(List.of());
     private static final int JUMPS_MAX = 16;
 
-    /// @param after the first time after the jump
-    /// @param by its size; positive
+    /// A forward jump of the clock.
+    ///
+    /// @param after the first instant after the jump
+    /// @param by the size of the jump; positive
     public record Jump(Instant after, Duration by) {}
 
     public ClockJumps {
@@ -23,8 +25,7 @@ public record ClockJumps(List<Jump> known) {
         return new ClockJumps(all.subList(Math.max(0, all.size() - JUMPS_MAX), all.size()));
     }
 
-    /// Converts an old time stamp to the present clock, so that the event's age is right despite the jumps since
-    /// then.
+    /// Shifts an old timestamp by the clock jumps since then, so that the event's computed age is correct.
     public Instant toCurrentClock(Instant stamp) {
         Instant adjusted = stamp;
         for (Jump jump : known) {

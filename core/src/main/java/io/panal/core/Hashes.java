@@ -8,11 +8,11 @@ import java.util.HexFormat;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/// Computes SHA-256.
+/// Computes SHA-256 hashes and HMACs.
 public final class Hashes {
     private Hashes() {}
 
-    /// A new computation.
+    /// Returns a new SHA-256 message digest.
     public static MessageDigest sha256() {
         try {
             return MessageDigest.getInstance("SHA-256");
@@ -21,14 +21,14 @@ public final class Hashes {
         }
     }
 
-    /// The hash of a text in UTF-8, as 64 hexadecimal digits.
+    /// Returns the SHA-256 hash of a string's UTF-8 bytes, as 64 hexadecimal digits.
     public static String hex(String text) {
         return HexFormat.of().formatHex(sha256().digest(text.getBytes(StandardCharsets.UTF_8)));
     }
 
-    /// HMAC-SHA256 (RFC 2104) of a text, as 64 hexadecimal digits.
+    /// Returns the HMAC-SHA256 (RFC 2104) of a string, as 64 hexadecimal digits.
     ///
-    /// @param key not empty
+    /// @param key the secret key; must not be empty
     public static String hmacHex(String key, String text) {
         try {
             Mac mac = Mac.getInstance("HmacSHA256");

@@ -5,11 +5,11 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.LongSupplier;
 
-/// Decides how long to wait for something that starts: as long as it makes progress, because no fixed time fits both
-/// a quick host and a slow one.
+/// A startup timeout that is extended whenever the awaited operation makes progress, because no fixed time suits
+/// both fast and slow hosts.
 ///
-/// Progress is a state that was not seen before, so something that goes round in circles makes none. Something that
-/// only looks busy is given up after an hour. One thread uses one object for one wait.
+/// Progress is a state that was not seen before, so cycling through states does not count. The wait ends after an
+/// hour in any case. Not thread-safe; use a new instance for each wait.
 public final class ProgressTimeout {
     private static final Duration TOTAL_TIMEOUT = Duration.ofHours(1);
     private static final Duration REMINDER_INTERVAL = Duration.ofSeconds(10);
@@ -21,19 +21,20 @@ public final class ProgressTimeout {
     private Duration lastProgressAt = Duration.ZERO;
     private Duration lastReminderAt = Duration.ZERO;
 
-    /// Begins the wait.
+    /// Starts the timeout.
     ///
-    /// @param stallTimeout how long to wait without progress
-    /// @param nanoClock a monotonic clock
+    /// @param stallTimeout the longest wait without progress
+    /// @param nanoClock a monotonic clock, in nanoseconds
     public ProgressTimeout(Duration stallTimeout, LongSupplier nanoClock) {
         this.stallTimeout = stallTimeout;
         this.nanoClock = nanoClock;
         this.startNanos = nanoClock.getAsLong();
     }
 
-    /// Whether to give up.
+    /// Records the operation's current state, and returns whether the wait has timed out.
     ///
-    /// @param state the state of what is awaited, compared by `equals`; so coarse that idling does not change it
+    /// @param state the state, compared by `equals`; must be coarse enough not to change while the operation is
+    ///     idle
     public boolean isOver(Object state) {
         Duration now = elapsed();
         if (seenStates.add(state)) {
@@ -42,7 +43,8 @@ public final class ProgressTimeout {
         return now.minus(lastProgressAt).compareTo(stallTimeout) > 0 || now.compareTo(TOTAL_TIMEOUT) > 0;
     }
 
-    /// Whether to say now what is awaited: true once in ten seconds, and not during the first ten.
+    /// Returns whether the caller should print a "still waiting" message: true once every ten seconds, starting
+    /// after the first ten.
     public boolean isReminderDue() {
         Duration now = elapsed();
         boolean isDue = now.minus(lastReminderAt).compareTo(REMINDER_INTERVAL) >= 0;
@@ -52,11 +54,12 @@ public final class ProgressTimeout {
         return isDue;
     }
 
+    /// Returns the time since the wait began.
     public Duration elapsed() {
         return Duration.ofNanos(nanoClock.getAsLong() - startNanos);
     }
 
-    /// The end of a sentence that says what did not happen: `after 75 s, the last 60 s without progress`.
+    /// Returns the ending of a timeout message, such as `after 75 s, the last 60 s without progress`.
     public String describeElapsed() {
         Duration now = elapsed();
         return "after %d s, the last %d s without progress"

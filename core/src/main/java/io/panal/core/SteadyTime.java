@@ -3,11 +3,12 @@ package io.panal.core;
 import java.time.Duration;
 import java.time.Instant;
 
-/// An actor's time, derived from its host's clock: it never goes back, and it records its jumps.
+/// An actor's monotonic time, derived from the host's wall clock, with a record of forward jumps.
 ///
 /// If the clock is set forward, this time jumps too, and deadlines move by the same amount. If the clock is set
 /// back, this time runs an eighth slower until the clock has caught up.
 public final class SteadyTime {
+    /// The divisor for slewing: while ahead of the wall clock, this time loses 1/8 of each elapsed interval.
     private static final int SLEW_DIVISOR = 8;
 
     private Instant latest;
@@ -18,14 +19,17 @@ public final class SteadyTime {
         this(Instant.EPOCH, Duration.ZERO);
     }
 
+    /// Creates a monotonic time that continues from a known state.
+    ///
     /// @param latest the earliest time that [#at] may return
-    /// @param ahead how far this time is ahead of the clock
+    /// @param ahead the lead of this time over the wall clock
     public SteadyTime(Instant latest, Duration ahead) {
         this.latest = latest;
         this.ahead = ahead;
     }
 
-    /// The time when the clock shows `clock`.
+    /// Advances to a wall clock reading, and returns the corresponding time, which is never before the previous
+    /// result.
     public Instant at(Instant clock) {
         Instant unslewed = clock.plus(ahead);
         if (unslewed.isBefore(latest)) {
@@ -38,10 +42,10 @@ public final class SteadyTime {
         return latest;
     }
 
-    /// Records that somebody set the clock.
+    /// Records that the wall clock was set.
     ///
-    /// @param by new minus old reading; negative if the clock was set back
-    /// @return how far this time jumps; deadlines must move by the same amount
+    /// @param by the new reading minus the old reading; negative if the clock was set back
+    /// @return the amount by which this time jumps; deadlines must move by the same amount
     public Duration onClockJump(Duration by) {
         if (by.compareTo(ahead) <= 0) {
             ahead = ahead.minus(by);
@@ -54,17 +58,17 @@ public final class SteadyTime {
         return leap;
     }
 
-    /// How far this time is ahead of the clock.
+    /// Returns the lead of this time over the wall clock, which is zero unless the clock was set back.
     public Duration ahead() {
         return ahead;
     }
 
-    /// The last jumps.
+    /// Returns the most recent forward jumps of this time.
     public ClockJumps jumps() {
         return jumps;
     }
 
-    /// What the clock will show at `time`.
+    /// Returns the wall clock reading at which this monotonic time will reach `time`.
     public Instant clockAt(Instant time) {
         Duration left = Duration.between(latest, time);
         Instant unslewed = time.minus(ahead);

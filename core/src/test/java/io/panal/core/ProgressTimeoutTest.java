@@ -9,6 +9,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Verifies with a fake clock that a [ProgressTimeout] expires only without progress, and signals periodic
+/// reminders.
 class ProgressTimeoutTest {
     private long second;
     private final ProgressTimeout timeout =

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
+/// Verifies that [SteadyTime] stays monotonic and converges to the wall clock after the clock jumps.
 class SteadyTimeTest {
     private static final Instant NOON = Instant.parse("2026-01-01T12:00:00Z");
     private static final Duration HOUR = Duration.ofHours(1);

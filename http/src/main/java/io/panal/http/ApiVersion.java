@@ -2,17 +2,18 @@ package io.panal.http;
 
 import java.util.Optional;
 
-/// A version of the Engine API, such as 1.52.
+/// A version of the Docker Engine API, such as 1.52.
 ///
-/// @param major 1 for all that exist
-/// @param minor counts up
+/// @param major the number before the dot, which is 1 in all existing versions
+/// @param minor the number after the dot, which increases with each version
 public record ApiVersion(int major, int minor) implements Comparable<ApiVersion> {
-    /// The newest supported version.
+    /// The newest Engine API version that the server supports.
     public static final ApiVersion NEWEST = new ApiVersion(1, 52);
-    /// The oldest supported version.
+    /// The oldest Engine API version that the server supports.
     public static final ApiVersion OLDEST = new ApiVersion(1, 24);
 
-    /// Reads a path's first segment, such as `v1.52`; empty if it is no version.
+    /// Parses the first segment of a request path, such as `v1.52`; returns empty if the segment is not an API
+    /// version.
     static Optional<ApiVersion> ofSegment(String segment) {
         int dot = segment.indexOf('.');
         if (!segment.startsWith("v") || dot < 0) {
@@ -29,7 +30,7 @@ public record ApiVersion(int major, int minor) implements Comparable<ApiVersion>
         return !text.isEmpty() && text.length() < 5 && text.chars().allMatch(c -> c >= '0' && c <= '9');
     }
 
-    /// Whether this is version 1.`minor` or newer.
+    /// Returns whether this API version is 1.`leastMinor` or newer.
     public boolean isAtLeast(int leastMinor) {
         return compareTo(new ApiVersion(1, leastMinor)) >= 0;
     }

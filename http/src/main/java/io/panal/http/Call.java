@@ -4,18 +4,20 @@ import io.panal.core.api.Parameters;
 import io.panal.core.api.Query;
 import java.util.Map;
 
-/// A request with the route that the router found.
+/// An HTTP request that the router has matched to a route, with the values parsed from the path.
 ///
-/// @param exchange the request and its response
-/// @param version the client's API version; the newest if the path contains none
-/// @param path the decoded path without its version, beginning with `/`
-/// @param names values of the route's named segments
+/// @param exchange the request and the response
+/// @param version the client's API version; the newest version if the path contains none
+/// @param path the decoded path without the version, beginning with `/`
+/// @param names the values of the route's path variables, such as `{id}`
 public record Call(Exchange exchange, ApiVersion version, String path, Map<String, String> names) {
     public Call {
         names = Map.copyOf(names);
     }
 
-    /// The value of a named segment.
+    /// Returns the value of a path variable of the route, such as `id` in `/services/{id}`.
+    ///
+    /// @throws IllegalStateException if the route has no such variable
     public String name(String name) {
         String value = names.get(name);
         if (value == null) {
@@ -24,14 +26,15 @@ public record Call(Exchange exchange, ApiVersion version, String path, Map<Strin
         return value;
     }
 
-    /// Reads the request's parameters into a record; ignores those that the client's version does not have.
+    /// Parses the query parameters into a record, and ignores parameters that do not exist in the client's API
+    /// version.
     ///
     /// @throws io.panal.core.api.ApiRefusal 400 for a value of the wrong type
     public <T extends Record> T read(Class<T> type) {
         return Parameters.read(query(), type, version.minor());
     }
 
-    /// The request's parameters.
+    /// Returns the query parameters of the request's URL.
     public Query query() {
         return exchange.query();
     }

@@ -8,11 +8,12 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/// Makes each write one chunk of HTTP/1.1 (RFC 9112, 7.1). Many chunks share a buffer and a system call.
+/// Encodes each write as one HTTP/1.1 chunk (RFC 9112, 7.1). Many chunks can share a buffer and a system call.
 final class ChunkedOutput extends FilterOutputStream {
     private static final byte[] LINE_END = {'\r', '\n'};
 
-    /// Bytes that have their chunks' framing already, so they pass Netty's encoder unchanged.
+    /// Wraps bytes that already have chunk framing, so that Netty's HTTP encoder passes the bytes through
+    /// unchanged.
     static final class Encoded extends DefaultByteBufHolder {
         Encoded(ByteBuf bytes) {
             super(bytes);

@@ -2,7 +2,7 @@ package io.panal.http;
 
 import java.io.IOException;
 
-/// The client closed the connection before the response was complete.
+/// Signals that the client closed the connection before the response was complete.
 public final class ClientGoneException extends IOException {
     private static final long serialVersionUID = 1;
 

@@ -4,32 +4,36 @@ import io.panal.kernel.system.OpenFileLimit;
 import java.io.IOException;
 import java.time.Duration;
 
-/// Limits for clients.
+/// The size, connection and time limits that the HTTP server imposes on clients.
 ///
-/// @param lineBytes longest request line
-/// @param headerBytes longest headers together
-/// @param bodyBytes longest body in memory ([Exchange#bodyBytes]); a body that is read as a stream has no limit
-/// @param connections number of connections for each listener
-/// @param timeouts time limits
+/// @param lineBytes the maximum length of the request line
+/// @param headerBytes the maximum total size of the headers
+/// @param bodyBytes the maximum size of a body that is read into memory ([Exchange#bodyBytes]); a body that is
+///     read as a stream has no limit
+/// @param connections the maximum numbers of connections for each listener
 public record ClientLimits(int lineBytes, int headerBytes, int bodyBytes, Connections connections, Timeouts timeouts) {
     private static final int KIB = 1024;
 
-    /// For a server whose clients may be strangers.
+    /// Returns the default limits, for a server whose clients may be untrusted.
     public static ClientLimits standard() {
         return of(false);
     }
 
-    /// For the Engine API: whoever can send it a request is root.
+    /// Returns the more generous limits for the Engine API, whose clients are trusted because anyone who can send
+    /// a request has root's rights.
     public static ClientLimits ofRoot() {
         return of(true);
     }
 
-    /// The largest JSON bodies are secrets and configs, with less than 1 MB.
+    /// Builds the limits for trusted or untrusted clients.
+    ///
+    /// The body limit of 8 MiB is ample: the largest JSON bodies are secrets and configs, with less than 1 MB.
     private static ClientLimits of(boolean areTrusted) {
         return new ClientLimits(
                 // The request line contains build arguments.
                 KIB * KIB,
-                // dockerode sends a service's whole spec as its login, and Docker takes that much.
+                // dockerode sends a service's whole spec as the registry login header, and Docker accepts headers
+                // of that size.
                 areTrusted ? KIB * KIB : 64 * KIB,
                 8 * KIB * KIB,
                 new Connections(1024, 4096, areTrusted),
@@ -40,8 +44,10 @@ public record ClientLimits(int lineBytes, int headerBytes, int bodyBytes, Connec
                         Duration.ofMinutes(10)));
     }
 
-    /// Limits a listener's fresh connections to a sixteenth and its used ones to an eighth of the files that this
-    /// process may open, so that enough stay free for other listeners and for containers.
+    /// Returns a copy whose connection limits fit this process's limit of open files, so that enough descriptors
+    /// stay free for other listeners and for containers.
+    ///
+    /// A listener's fresh connections get at most a sixteenth of the descriptors, and used connections an eighth.
     ClientLimits withinOpenFileLimit() throws IOException {
         long files = OpenFileLimit.read();
         int fresh = (int) Math.min(connections.fresh(), files / 16);
@@ -50,19 +56,19 @@ public record ClientLimits(int lineBytes, int headerBytes, int bodyBytes, Connec
                 lineBytes, headerBytes, bodyBytes, new Connections(fresh, used, connections.areTrusted()), timeouts);
     }
 
-    /// Number of connections for each listener, see [ConnectionLimits].
+    /// The maximum numbers of connections for each listener, which [ConnectionLimits] enforces.
     ///
-    /// @param fresh connections without a request so far
-    /// @param used connections that have sent a request
+    /// @param fresh the limit for connections that have not sent a request yet
+    /// @param used the limit for connections that have sent a request
     /// @param areTrusted whether a client that can send a request may use any amount of memory
     public record Connections(int fresh, int used, boolean areTrusted) {}
 
-    /// Time limits for a client.
+    /// The timeouts after which the server drops a slow or idle client.
     ///
-    /// @param firstByte the time from the connection to a request's first byte, including TLS; on the unix socket
-    ///     `idle` applies instead
-    /// @param head the time from the first byte of a request to the end of its head
-    /// @param body longest pause while a request's body is sent
-    /// @param idle longest pause between two requests
+    /// @param firstByte the time from connecting to the first byte of a request, including the TLS handshake; on
+    ///     the unix socket `idle` applies instead
+    /// @param head the time from the first byte of a request to the end of the headers
+    /// @param body the longest pause within a request body
+    /// @param idle the longest pause between two requests
     public record Timeouts(Duration firstByte, Duration head, Duration body, Duration idle) {}
 }

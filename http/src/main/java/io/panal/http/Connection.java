@@ -33,30 +33,44 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A client's connection, which serves one request after the other. Only the event loop uses its fields.
+/// Serves the requests of one HTTP connection sequentially, and handles keep-alive, timeouts and upgrades. Only
+/// Netty's event loop accesses the fields.
 final class Connection extends ChannelInboundHandlerAdapter {
-    /// An unread body up to this size is read and dropped, so that the connection can be used again.
+    /// The maximum size of an unread request body that is read and discarded to keep the connection reusable.
     static final int DRAIN_BYTES_MAX = 1 << 18;
 
+    /// The time that a client gets to finish sending after the response, before the connection is closed.
     private static final Duration LINGER = Duration.ofSeconds(5);
+    /// The time that a handler gets to respond after the client has closed its sending side.
     private static final Duration HALF_CLOSE_GRACE = Duration.ofSeconds(1);
 
     private final Consumer<Exchange> exchangeRunner;
     private final ClientLimits limits;
     private final Map<String, String> fixedHeaders;
+    /// This connection's share of the listener's connection and memory budgets.
     private final ConnectionLimits.Entry entry;
-    /// Received after a request, before its response.
+    /// Bytes that arrived after the current request and before the response: a pipelined request, or data for an
+    /// upgrade.
     private final ArrayDeque<ByteBuf> earlyBytes = new ArrayDeque<>();
     private @Nullable Exchange currentExchange;
     private @Nullable Future<?> timeoutTask;
     private boolean bodyComplete;
+    /// Indicates that the connection is closing, so that further input is discarded.
     private boolean discarding;
+    /// Indicates that the response is complete, and the rest of the request body is being discarded before the
+    /// next request.
     private boolean isDrainingForReuse;
+    /// Indicates that the first bytes of a request have arrived, and the header timeout is running.
     private boolean headBegun;
     private boolean isInputClosed;
+    /// Indicates that the HTTP codec has been removed for an upgrade.
     private boolean isRaw;
 
-    /// @param exchangeRunner starts a thread that answers an exchange and then calls [#onHandlerFinished]
+    /// Creates the Netty handler for a newly accepted connection.
+    ///
+    /// @param exchangeRunner a callback that starts a thread, which responds to the exchange and then calls
+    ///     [#onHandlerFinished]
+    /// @param fixedHeaders the headers to add to every response
     Connection(
             Consumer<Exchange> exchangeRunner,
             ClientLimits limits,
@@ -68,7 +82,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         this.fixedHeaders = fixedHeaders;
     }
 
-    /// Headers of every response.
+    /// Returns the headers that are added to every response.
     Map<String, String> fixedHeaders() {
         return fixedHeaders;
     }
@@ -100,7 +114,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
         chargeBuffers(context);
     }
 
-    /// Charges the connection for what its handler, or its client, has not read yet.
+    /// Charges the listener's memory budget for the buffered bytes that the handler or the client has not read
+    /// yet.
     private void chargeBuffers(ChannelHandlerContext context) {
         Exchange exchange = currentExchange;
         long unread = exchange == null
@@ -109,11 +124,14 @@ final class Connection extends ChannelInboundHandlerAdapter {
         entry.chargeMemory(ConnectionLimits.MemoryUse.BUFFERS, unread + context.channel().bytesBeforeWritable());
     }
 
-    /// Charges the connection for a body or a message that its handler collects. Thread-safe.
+    /// Charges the listener's memory budget for a body or a message that the handler collects in memory.
+    /// Thread-safe.
     void chargeBody(long bytes) {
         entry.chargeMemory(ConnectionLimits.MemoryUse.BODY, bytes);
     }
 
+    /// Starts an exchange for a decoded request head, or rejects a request that is malformed or exceeds the
+    /// connection limit.
     private void beginRequest(ChannelHandlerContext context, HttpObject part) {
         if (part.decoderResult().isFailure()) {
             refuseMalformed(context, part.decoderResult().cause());
@@ -147,6 +165,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
+    /// Passes a decoded part of the request body to the handler's input stream.
     private void forwardBodyPart(ChannelHandlerContext context, Exchange exchange, HttpObject part) {
         if (part.decoderResult().isFailure()) {
             ReferenceCountUtil.release(part);
@@ -177,6 +196,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         refuse(context, status, "malformed request: " + cause.getMessage());
     }
 
+    /// Sends an error response in Docker's format, and then closes the connection.
     private void refuse(ChannelHandlerContext context, HttpResponseStatus status, String message) {
         byte[] body = ErrorBody.of(message);
         var response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, Unpooled.wrappedBuffer(body));
@@ -188,6 +208,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         context.channel().writeAndFlush(response).addListener(_ -> closeGracefully(context, LINGER));
     }
 
+    /// Discards a part of a request on a closing connection, and closes the connection after the last part.
     private void discard(ChannelHandlerContext context, HttpObject part) {
         boolean last = part instanceof LastHttpContent;
         ReferenceCountUtil.release(part);
@@ -196,7 +217,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /// Call this after the handler has returned, on any thread.
+    /// Schedules the connection to be reused or closed. Must be called after the request's handler has returned,
+    /// on any thread.
     void onHandlerFinished(Channel channel, Exchange exchange) {
         if (!channel.isActive()) {
             return;
@@ -209,6 +231,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
         });
     }
 
+    /// Proceeds to the next request after a finished exchange, or closes the connection if keep-alive is not
+    /// possible.
     private void reuseOrClose(ChannelHandlerContext context, Exchange exchange) {
         exchange.inboundBytes().fail(new ClientGoneException());
         if (exchange.isUpgraded()) {
@@ -227,6 +251,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
+    /// Resets the connection after a response, and decodes any pipelined request that has already arrived.
     private void readNextRequest(ChannelHandlerContext context) {
         currentExchange = null;
         isDrainingForReuse = false;
@@ -249,9 +274,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /// Closes our side first, so that a client that still sends receives the response instead of a reset.
+    /// Closes the server's sending side first and the connection later, so that a client that is still sending
+    /// receives the response instead of a TCP reset.
     ///
-    /// @param linger how long the client has to close its side
+    /// @param linger the time that the client gets to close the other side
     private void closeGracefully(ChannelHandlerContext context, Duration linger) {
         discarding = true;
         resumeReading(context.channel());
@@ -265,7 +291,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /// The client has begun to send a request, and must complete its head in time.
+    /// Starts the timeout for the request line and headers when the first bytes of a request arrive. A client that
+    /// is too slow gets status 408.
     void startHeaderTimeout(ChannelHandlerContext context) {
         if (currentExchange == null && !discarding && !headBegun) {
             headBegun = true;
@@ -279,7 +306,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /// Continues reading from the socket, unless its input has ended. Thread-safe.
+    /// Resumes reading from the socket, unless the input has ended. Thread-safe.
     static void resumeReading(Channel channel) {
         channel.eventLoop().execute(() -> {
             if (channel.isActive() && channel instanceof DuplexChannel duplex && !duplex.isInputShutdown()) {
@@ -288,7 +315,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         });
     }
 
-    /// Closes the connection at once; safe to repeat.
+    /// Closes the connection immediately. Idempotent.
     static void close(Channel channel) {
         if (channel.isOpen()) {
             channel.close().addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
@@ -310,8 +337,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     /// Sends `head`, if present, and removes the HTTP codec, so that bytes pass unchanged. Thread-safe.
     ///
-    /// Does everything in one step of the event loop, because the client's first raw bytes may arrive before the
-    /// response or right after it.
+    /// Runs as a single task of the event loop, because the client's first raw bytes may arrive before or right
+    /// after the response.
     Future<?> switchToRaw(Channel channel, Exchange exchange, Optional<HttpResponse> head) {
         return channel.eventLoop().submit(() -> {
             if (!channel.isActive()) {
@@ -348,9 +375,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
+    /// Handles a client that has closed its sending side: ends the raw input, aborts the exchange, or grants the
+    /// handler a grace period.
     private void onInputClosed(ChannelHandlerContext context) {
         Exchange exchange = currentExchange;
-        // Read first, because an upgrade is marked as one before it is marked as streaming.
+        // Read this flag first, because an upgrade sets `upgraded` before `streaming`.
         boolean isStreaming = exchange != null && exchange.isStreaming();
         isInputClosed = true;
         if (exchange == null || discarding) {
@@ -363,14 +392,16 @@ final class Connection extends ChannelInboundHandlerAdapter {
         } else if ((isStreaming && !exchange.allowsHalfClose()) || !bodyComplete) {
             exchange.onClientDisconnected();
         } else {
-            // A closed client cannot be distinguished from one that has only ended its output, which may still want a
-            // quick response.
+            // A disconnected client looks the same as a half-closed client, which may still expect a quick
+            // response.
             cancelDeadline();
             timeoutTask = context.executor()
                     .schedule(() -> onGraceExpired(context, exchange), HALF_CLOSE_GRACE.toMillis(), TimeUnit.MILLISECONDS);
         }
     }
 
+    /// Aborts the exchange of a half-closed client, unless the handler allows half-closing and the connection is
+    /// still open.
     private void onGraceExpired(ChannelHandlerContext context, Exchange exchange) {
         timeoutTask = null;
         if (!exchange.allowsHalfClose() || !context.channel().isActive()) {
@@ -384,7 +415,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
         currentExchange = null;
         earlyBytes.forEach(ReferenceCountUtil::release);
         earlyBytes.clear();
-        // A client may send a whole request and leave at once; the handler keeps the time that it was given then.
+        // A client may send a whole request and disconnect at once; the handler keeps the grace period that began
+        // then.
         boolean hasGrace = isInputClosed && bodyComplete && !discarding && timeoutTask != null;
         if (exchange != null && hasGrace && !exchange.isStreaming()) {
             return;

@@ -6,24 +6,31 @@ import io.panal.kernel.listener.Budget;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Limits the number and the memory of one listener's connections, each by a [Budget].
+/// Limits the number and the memory of one listener's connections, each with a [Budget].
 ///
-/// Connections without a request so far (fresh) and those that have sent one (used) are counted separately. A trusted
-/// client's memory counts only until its first request, and its request in progress is never displaced.
+/// Connections that have not sent a request yet (fresh) and connections that have (used) are counted separately. A
+/// trusted client's memory counts only until the first request, and a trusted request in progress is never
+/// evicted.
 final class ConnectionLimits {
-    /// Netty frees a closed connection only after it has read all sockets of a round. With more than one,
-    /// displaced connections would keep the memory that the budget has given to others.
+    /// The number of sockets that Netty reads in one iteration of the event loop.
+    ///
+    /// Netty frees a closed connection only after reading all sockets of an iteration. With a higher number,
+    /// evicted connections would keep memory that the budget has already reassigned.
     static final int SOCKETS_PER_ROUND = 1;
 
+    /// The minimum memory charged for a connection without TLS.
     private static final int PLAIN_BYTES = 8 << 10;
-    /// A record of TLS, and the longest message of a handshake that Java accepts.
+    /// The minimum memory charged for a TLS connection: one TLS record, and the longest handshake message that
+    /// Java accepts.
     private static final int TLS_BYTES = 64 << 10;
 
     private final ClientLimits.Connections limits;
+    /// Limits the connections that have not sent a request yet.
     private final Budget fresh;
+    /// Limits the connections that have sent a request.
     private final Budget used;
     private final Budget memory = Budget.ofMemory("HTTP clients", 2, 1);
-    /// Trusted connections with a request in progress.
+    /// The number of trusted connections with a request in progress.
     private int busy;
 
     ConnectionLimits(ClientLimits.Connections limits) {
@@ -32,16 +39,19 @@ final class ConnectionLimits {
         this.used = new Budget(limits.used());
     }
 
-    /// What a connection needs memory for.
+    /// The purposes for which a connection is charged memory: request headers, a collected body, and socket
+    /// buffers.
     enum MemoryUse {
         HEAD,
         BODY,
         BUFFERS
     }
 
-    /// An open connection. Only the listener's event loop uses it, except for [#chargeMemory].
+    /// Tracks one open connection's shares of the connection and memory budgets. Only the listener's event loop
+    /// may call the methods, except for [#chargeMemory].
     final class Entry {
         private final Channel channel;
+        /// The key of the client's address in the budgets.
         private final String source;
         private final int baseBytes;
         private final Budget.Share memoryShare;
@@ -58,21 +68,24 @@ final class ConnectionLimits {
             this.memoryShare = memory.take(source, leastBytes, this::evict);
         }
 
-        /// Registers the memory that the connection now needs for one purpose; this may close it.
+        /// Records the memory that the connection now needs for one purpose. The budget may close the
+        /// connection as a result.
+        ///
+        /// @param requested the number of bytes, which replaces the previous number for `use`
         void chargeMemory(MemoryUse use, long requested) {
             bytesByUse.put(use, requested);
             memoryShare.resize(baseBytes
                     + bytesByUse.values().stream().mapToLong(Long::longValue).sum());
         }
 
-        /// Whether the connection has lost its share, so that nothing more of it may be parsed.
+        /// Returns whether a budget has evicted the connection, so that no further input may be parsed.
         boolean isDisplaced() {
             return isDisplaced;
         }
 
-        /// Registers the beginning of a request.
+        /// Counts the connection as used, because a request has begun.
         ///
-        /// @return false if the limit is reached
+        /// @return false if the connection limit is reached or the connection is closed
         boolean beginRequest() {
             if (!channel.isOpen() || busy >= limits.used()) {
                 return false;
@@ -88,7 +101,8 @@ final class ConnectionLimits {
             return true;
         }
 
-        /// Registers the end of a request.
+        /// Releases the memory charge for the request body, and counts the connection as used but idle, which
+        /// allows eviction.
         void endRequest() {
             chargeMemory(MemoryUse.BODY, 0);
             memoryShare.touch();
@@ -102,7 +116,8 @@ final class ConnectionLimits {
             connectionShare.close();
         }
 
-        /// Closes the socket without TLS's closing message, for which the client might never read.
+        /// Closes the socket when a budget evicts the connection. Skips the TLS `close_notify` message, which
+        /// the client might never read.
         private void evict() {
             isDisplaced = true;
             ChannelHandlerContext first = channel.pipeline().firstContext();
@@ -112,7 +127,7 @@ final class ConnectionLimits {
         }
     }
 
-    /// Registers a new connection.
+    /// Charges the budgets for a newly accepted connection, until the channel closes.
     Entry register(Channel channel, boolean isTls) {
         Entry entry = new Entry(channel, isTls ? TLS_BYTES : PLAIN_BYTES);
         channel.closeFuture().addListener(_ -> {

@@ -5,12 +5,14 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 
-/// A connection after its upgrade: raw bytes in both directions.
+/// The raw input and output streams of an upgraded (hijacked) HTTP connection.
 ///
-/// @param input ends when the client closes its sending side; the output stays usable
-/// @param output blocks while the client is slow; `flush` sends buffered bytes
+/// @param input the bytes from the client; ends when the client closes the sending side, while the output stays
+///     usable
+/// @param output the stream to the client; blocks while the client is slow, and `flush` sends buffered bytes
 public record Duplex(InputStream input, OutputStream output) implements Closeable {
-    /// Ends the output, and waits until the kernel has all of it. The connection ends when the handler returns.
+    /// Ends the output, and waits until all bytes are handed to the kernel. The connection ends when the handler
+    /// returns.
     @Override
     public void close() throws IOException {
         output.close();

@@ -3,15 +3,16 @@ package io.panal.http;
 import io.panal.kernel.system.Interrupts;
 import java.io.IOException;
 
-/// Answers the requests of one route.
+/// Handles the HTTP requests of one route.
 @FunctionalInterface
 public interface Endpoint {
-    /// Answers a request like [Handler#handle].
+    /// Responds to a request of the route, with the same contract as [Handler#handle].
     ///
-    /// @param call the exchange, with the route's values
+    /// @param call the exchange, with the route's path variables
     void serve(Call call) throws IOException, InterruptedException;
 
-    /// Serves the call. The server interrupts an endpoint whose client has left.
+    /// Calls [#serve], and converts an interrupt into an `IOException`. The server interrupts an endpoint whose
+    /// client has disconnected.
     default void respond(Call call) throws IOException {
         Interrupts.runOrFail(() -> serve(call), "the client has left");
     }

@@ -5,13 +5,13 @@ import java.util.Arrays;
 import java.util.Map;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Docker's format for errors.
+/// Builds the JSON body of an error response in Docker's format.
 final class ErrorBody {
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
 
     private ErrorBody() {}
 
-    /// Returns `{"message": ...}` and a line feed, as dockerd sends it.
+    /// Returns `{"message": ...}` followed by a line feed, like the error responses of dockerd.
     static byte[] of(String message) {
         byte[] json = MAPPER.writeValueAsBytes(Map.of("message", Printable.lines(message)));
         byte[] line = Arrays.copyOf(json, json.length + 1);

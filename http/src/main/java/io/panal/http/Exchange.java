@@ -37,11 +37,13 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
-/// One request and its response, for one virtual thread.
+/// Gives a handler blocking access to one HTTP request and the response. Each exchange is served by one virtual
+/// thread.
 public final class Exchange {
     /// The media type of Docker's JSON bodies.
     public static final String JSON = "application/json";
 
+    /// The key of a string that handlers keep between the requests of one connection.
     private static final AttributeKey<String> CONNECTION_ATTRIBUTE = AttributeKey.valueOf("remembered");
 
     private final Channel channel;
@@ -76,7 +78,8 @@ public final class Exchange {
         this.query = Query.parse(mark < 0 ? "" : target.substring(mark + 1));
     }
 
-    /// A client with a proxy may send the whole address: `http://host/info` means `/info`.
+    /// Strips the scheme and host from a request target. A client that uses a proxy may send the absolute URL:
+    /// `http://host/info` means `/info`.
     private static String originForm(String target) {
         int scheme = target.startsWith("/") ? -1 : target.indexOf("://");
         if (scheme < 0) {
@@ -86,27 +89,29 @@ public final class Exchange {
         return path < 0 ? "/" : target.substring(path);
     }
 
-    /// The method in capital letters.
+    /// Returns the HTTP method in capital letters, such as `GET`.
     public String method() {
         return request.method().name();
     }
 
-    /// The path as it was sent, with the API version and escaped characters.
+    /// Returns the raw request path, including the API version and percent-encoded characters.
     public String path() {
         return path;
     }
 
-    /// The target as it was sent: the path, followed by `?` and the parameters, if there are any.
+    /// Returns the raw request target: the path, followed by `?` and the query string if present.
     public String target() {
         return target;
     }
 
-    /// The request's parameters.
+    /// Returns the query parameters of the request's URL.
     public Query query() {
         return query;
     }
 
-    /// The first value of a parameter as bytes: a file's name need not be UTF-8, as [#query] assumes.
+    /// Returns the first value of a query parameter as decoded bytes; an empty array if the parameter is absent.
+    ///
+    /// A file name need not be UTF-8, which [#query] assumes.
     public byte[] parameterBytes(String name) {
         return Stream.of(target.substring(path.length()).split("[?&]", -1))
                 .filter(pair -> pair.startsWith(name + "="))
@@ -115,26 +120,29 @@ public final class Exchange {
                 .orElseGet(() -> new byte[0]);
     }
 
-    /// The first value of a header; ignores case.
+    /// Returns the first value of a request header, or empty if absent. The name is case-insensitive.
     public Optional<String> header(String name) {
         return Optional.ofNullable(request.headers().get(name));
     }
 
-    /// What an earlier request on the same connection has stored with [#setConnectionAttribute].
+    /// Returns the string that an earlier request on the same connection stored with [#setConnectionAttribute], if
+    /// any.
     public Optional<String> connectionAttribute() {
         return Optional.ofNullable(channel.attr(CONNECTION_ATTRIBUTE).get());
     }
 
+    /// Stores a string for later requests on the same connection, and replaces any previous string.
     public void setConnectionAttribute(String text) {
         channel.attr(CONNECTION_ATTRIBUTE).set(text);
     }
 
-    /// The client's address; empty on the unix socket.
+    /// Returns the client's IP address and port; empty on the unix socket.
     public Optional<InetSocketAddress> peer() {
         return channel.remoteAddress() instanceof InetSocketAddress internet ? Optional.of(internet) : Optional.empty();
     }
 
-    /// The certificate whose key the client has proved to have.
+    /// Returns the TLS client certificate, whose private key the client has proved to hold; empty without TLS or a
+    /// client certificate.
     public Optional<X509Certificate> certificate() {
         SslHandler tls = channel.pipeline().get(SslHandler.class);
         try {
@@ -146,7 +154,8 @@ public final class Exchange {
         }
     }
 
-    /// The user id of the process at the other end of the unix socket; empty if it has left.
+    /// Returns the UID of the process at the other end of the unix socket; empty over TCP, or if the client has
+    /// disconnected.
     public Optional<Integer> peerUid() {
         try {
             return channel instanceof EpollDomainSocketChannel unix
@@ -157,27 +166,27 @@ public final class Exchange {
         }
     }
 
-    /// @param listener gets the status before the client does
+    /// Sets the callback that receives the response's status code before the response is sent to the client.
     public void setResponseListener(IntConsumer listener) {
         onResponse = listener;
     }
 
-    /// Ends the connection, from any thread.
+    /// Closes the client's connection immediately. Thread-safe.
     public void disconnect() {
         Optional.ofNullable(channel.pipeline().firstContext()).ifPresent(first -> {
             var _ = first.close();
         });
     }
 
-    /// The request's body. Reading waits for the client, and throws [ClientGoneException] if it disconnects before
-    /// the end.
+    /// Returns the request body as a blocking stream. A read throws [ClientGoneException] if the client
+    /// disconnects before the end.
     public InputStream body() {
         return body;
     }
 
-    /// Reads the whole body into memory.
+    /// Reads the whole request body into memory.
     ///
-    /// @throws HttpRefusal 413 if it is longer than the server's limit; does not read the rest
+    /// @throws HttpRefusal 413 if the body exceeds the server's limit; the rest is not read
     public byte[] bodyBytes() throws IOException {
         long announced = HttpUtil.getContentLength(request, 0L);
         boolean isUnknown = HttpUtil.isTransferEncodingChunked(request);
@@ -189,14 +198,16 @@ public final class Exchange {
         return bytes;
     }
 
-    /// Whether the client has disconnected; see [#setDisconnectListener].
+    /// Returns whether the client has disconnected; see [#setDisconnectListener].
     public boolean isClientGone() {
         return clientGone;
     }
 
-    /// Replaces what happens when the client disconnects; at first the handler's thread is interrupted.
+    /// Replaces the callback that runs when the client disconnects. The default callback interrupts the handler's
+    /// thread.
     ///
-    /// @param action must not block, and may run twice; runs at once if the client has already left
+    /// @param action a callback that must not block and may run twice; runs at once if the client has already
+    ///     disconnected
     public void setDisconnectListener(Runnable action) {
         onDisconnect = action;
         if (clientGone) {
@@ -204,27 +215,29 @@ public final class Exchange {
         }
     }
 
-    /// Keeps answering a client that has closed only its sending side; otherwise such a client counts as gone.
+    /// Lets the response continue when the client closes only the sending side. By default such a client counts as
+    /// disconnected.
     ///
-    /// Call this first, and only for a response that ends by itself: over TCP or through a proxy, a client that has
-    /// left looks the same until something is written to it.
+    /// Call this method first, and only for a finite response: over TCP or through a proxy, a disconnected client
+    /// looks like a half-closed client until the server writes something.
     public void allowHalfClose() {
         allowsHalfClose = true;
     }
 
-    /// Whether a response has begun.
+    /// Returns whether the handler has begun to send a response.
     public boolean hasResponded() {
         return responseStarted;
     }
 
-    /// Adds a header to the response.
+    /// Sets a header of the response. Must be called before the response begins.
     public void responseHeader(String name, String value) {
         responseHeaders.put(name, value);
     }
 
     /// Sends a response with a complete body.
     ///
-    /// @param contentType empty for none
+    /// @param contentType the media type; empty to omit the header
+    /// @throws ClientGoneException if the client has disconnected
     public void respond(int status, String contentType, byte[] content) throws IOException {
         beginResponse();
         var head = prepareResponseHead(new DefaultFullHttpResponse(
@@ -239,9 +252,13 @@ public final class Exchange {
         send(head);
     }
 
-    /// Sends a part of a file, which the kernel copies. Only for connections without TLS.
+    /// Responds with a byte range of a file, which the kernel copies directly to the socket. Works only on
+    /// connections without TLS.
+    ///
+    /// @param from the offset of the first byte
     public void respondFile(int status, Path file, long from, long length) throws IOException {
-        // Netty opens the file when it sends it, closes it afterwards, and leaves it out of a response to HEAD.
+        // Netty opens the file for sending, closes the file afterwards, and omits the content in a response to
+        // HEAD.
         var content = new DefaultFileRegion(file.toFile(), from, length);
         beginResponse();
         var head = prepareResponseHead(new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status)));
@@ -255,7 +272,7 @@ public final class Exchange {
                 "interrupted while the client was slow");
     }
 
-    /// Sends a JSON response.
+    /// Sends a complete response whose body is the serialized JSON.
     public void respondJson(int status, byte[] json) throws IOException {
         respond(status, JSON, json);
     }
@@ -265,15 +282,16 @@ public final class Exchange {
         respond(status, "", new byte[0]);
     }
 
-    /// Sends an error in Docker's format.
+    /// Sends an error response in Docker's format, `{"message": ...}`.
     public void refuse(int status, String message) throws IOException {
         respondJson(status, ErrorBody.of(message));
     }
 
-    /// Begins a response of unknown length. `flush` sends buffered data at once.
+    /// Begins a response of unknown length, and returns the stream for the body. `flush` sends buffered data at
+    /// once.
     ///
-    /// The response ends when the handler returns, not when the stream is closed: a handler that fails closes its
-    /// streams too, and the client must not mistake a part for the whole.
+    /// The response ends when the handler returns, not when the stream is closed: a failing handler closes streams
+    /// too, and the client must not mistake a truncated body for a complete body.
     public OutputStream stream(int status, String contentType) throws IOException {
         beginResponse();
         streaming = true;
@@ -289,17 +307,18 @@ public final class Exchange {
         return openOutput(DefaultHttpContent::new);
     }
 
-    /// As [#stream], but each write is one chunk, for clients that take a chunk for a message.
+    /// Begins a streamed response like [#stream], but sends each write as one HTTP chunk, for clients that treat
+    /// each chunk as a message.
     public OutputStream streamMessages(int status, String contentType) throws IOException {
         OutputStream plain = stream(status, contentType);
         boolean hasChunks = !request.protocolVersion().equals(HttpVersion.HTTP_1_0) && !method().equals("HEAD");
         return hasChunks ? new ChunkedOutput(openOutput(ChunkedOutput.Encoded::new)) : plain;
     }
 
-    /// Upgrades the connection to a raw stream, like dockerd: answers `101 UPGRADED` if the client asked for it,
-    /// otherwise `200`.
+    /// Upgrades the connection to a raw stream, like dockerd: responds with `101 UPGRADED` if the client requested
+    /// an upgrade, otherwise with `200`.
     ///
-    /// @param contentType empty for none
+    /// @param contentType the media type; empty to omit the header
     public Duplex upgrade(String contentType) throws IOException {
         body.transferTo(OutputStream.nullOutputStream());
         beginResponse();
@@ -315,12 +334,14 @@ public final class Exchange {
         return switchToRaw(Optional.of(head));
     }
 
-    /// Takes over the connection without a response, for another protocol whose beginning looks like a request.
+    /// Switches the connection to a raw stream without sending a response, for another protocol whose preface
+    /// looks like an HTTP request.
     public Duplex hijack() throws IOException {
         beginResponse();
         return switchToRaw(Optional.empty());
     }
 
+    /// Sends the response head, if present, removes the HTTP codec, and returns the raw streams.
     private Duplex switchToRaw(Optional<HttpResponse> head) throws IOException {
         body.switchToRaw();
         upgraded = true;
@@ -334,12 +355,16 @@ public final class Exchange {
         channel.writeAndFlush(message).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
     }
 
+    /// Creates the response's output stream.
+    ///
+    /// @param framing a function that wraps each buffer in the message to write to the channel
     private OutboundBytes openOutput(Function<ByteBuf, Object> framing) {
         var stream = new OutboundBytes(channel, limits.connections().areTrusted(), framing);
         output = stream;
         return stream;
     }
 
+    /// Marks the response as started; fails if a response has already begun or the client has disconnected.
     private void beginResponse() throws IOException {
         if (responseStarted) {
             throw new IllegalStateException("responded twice: %s %s".formatted(method(), path));
@@ -350,6 +375,7 @@ public final class Exchange {
         }
     }
 
+    /// Notifies the response listener, and adds the server's and the handler's headers to `head`.
     private <T extends HttpResponse> T prepareResponseHead(T head) {
         onResponse.accept(head.status().code());
         connection.fixedHeaders().forEach((name, value) -> head.headers().set(name, value));
@@ -357,6 +383,7 @@ public final class Exchange {
         return head;
     }
 
+    /// Decides whether the connection is kept alive, and sets the response's `Connection` header accordingly.
     private void setConnectionHeader(HttpMessage head) {
         // The rest of the body would have to be read first; if it is long, closing the connection is cheaper.
         long announced =
@@ -371,7 +398,7 @@ public final class Exchange {
         }
     }
 
-    /// Charges the listener's budget for bytes that are collected and then copied.
+    /// Charges the listener's memory budget for twice `bytes`, because a body is first collected and then copied.
     void chargeMemory(long bytes) {
         connection.chargeBody(2 * bytes);
     }
@@ -411,13 +438,14 @@ public final class Exchange {
         connection.onHandlerFinished(channel, this);
     }
 
-    /// Closes the connection after the handler failed during its response, so that the client does not take it for
-    /// complete.
+    /// Closes the connection after the handler has failed in mid-response, so that the client does not mistake the
+    /// response for complete.
     void abort() {
         Connection.close(channel);
     }
 
-    /// Called by the event loop when the socket accepts data again.
+    /// Wakes a handler that is blocked on writing. The event loop calls this method when the socket becomes
+    /// writable again.
     void wakeWriter() {
         OutboundBytes waiting = output;
         if (waiting != null) {
@@ -425,11 +453,12 @@ public final class Exchange {
         }
     }
 
-    /// Called by the event loop when the client has disconnected.
+    /// Marks the client as disconnected, ends or fails the input stream, and runs the disconnect callback. Called
+    /// by the event loop.
     void onClientDisconnected() {
         clientGone = true;
         if (upgraded) {
-            // A client may send a process its input and disconnect without waiting for an answer.
+            // A client may send a process's stdin and disconnect without waiting for a response.
             body.detachFromConnection();
         } else {
             body.fail(new ClientGoneException());

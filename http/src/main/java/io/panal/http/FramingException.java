@@ -3,8 +3,10 @@ package io.panal.http;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.Serial;
 
-/// A request that does not clearly say where its body ends. The connection ends after the answer, because the
-/// following bytes could be the body or the next request.
+/// Signals a request whose body length is ambiguous.
+///
+/// The connection is closed after the error response, because the following bytes could be either the body or the
+/// next request.
 final class FramingException extends IllegalArgumentException {
     @Serial
     private static final long serialVersionUID = 1;
@@ -16,7 +18,7 @@ final class FramingException extends IllegalArgumentException {
         this.status = status.code();
     }
 
-    /// The status of the answer: 400 or 501.
+    /// Returns the HTTP status of the error response: 400 or 501.
     HttpResponseStatus status() {
         return HttpResponseStatus.valueOf(status);
     }

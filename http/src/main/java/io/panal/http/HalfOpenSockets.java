@@ -15,14 +15,16 @@ import io.netty.channel.epoll.EpollIoOps;
 import io.netty.channel.unix.FileDescriptor;
 import io.netty.channel.unix.Socket;
 
-/// Netty's epoll transport, changed so that a connection stays usable after its client has ended its input.
+/// Wraps Netty's epoll transport, so that a connection stays writable after the client has closed the sending
+/// side.
 ///
-/// Netty 4.2.15 removes a socket from epoll when it awaits no event, as after the end of the input, and cannot add
-/// it again: the first write that must wait then fails (`findings/netty-forgets-who-half-closes.sh`). Here a
-/// connection stays in epoll until it is closed. So the kernel also reports when such a client has left, even if
-/// nothing is written to it.
+/// Netty 4.2.15 removes a socket from epoll when no event is awaited, as after the end of the input, and cannot
+/// add the socket again: the first write that must wait then fails (`findings/netty-forgets-who-half-closes.sh`).
+/// This wrapper keeps a connection in epoll until the connection is closed. The kernel therefore also reports when
+/// such a client disconnects, even if the server writes nothing.
 record HalfOpenSockets(IoHandler epoll) implements IoHandler {
-    /// `EPOLLHUP` of epoll_ctl(2): both directions have ended. The kernel repeats it until the socket is closed.
+    /// The event `EPOLLHUP` of epoll_ctl(2): both directions have ended. The kernel repeats the event until the
+    /// socket is closed.
     private static final EpollIoOps HUNG_UP = EpollIoOps.valueOf(0x10);
 
     static IoHandlerFactory factory(int socketsPerRound) {
@@ -65,7 +67,7 @@ record HalfOpenSockets(IoHandler epoll) implements IoHandler {
         return epoll.isCompatible(kind);
     }
 
-    /// Never lets the set of a connection's awaited events become empty.
+    /// Keeps a connection registered with epoll, by never letting the set of awaited events become empty.
     private static final class Registration implements IoRegistration {
         private final IoRegistration delegate;
         private boolean isConnection;
@@ -99,7 +101,8 @@ record HalfOpenSockets(IoHandler epoll) implements IoHandler {
         }
     }
 
-    /// After a hang-up, reads what the client has sent, even if reading is paused, and then closes the connection.
+    /// Handles `EPOLLHUP` for a socket: reads the client's remaining input, even if reading is paused, and then
+    /// closes the connection.
     @SuppressWarnings("try")
     private record Handle(EpollIoHandle delegate) implements EpollIoHandle {
         @Override

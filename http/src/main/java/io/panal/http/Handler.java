@@ -2,12 +2,13 @@ package io.panal.http;
 
 import java.io.IOException;
 
-/// Answers requests, each on its own virtual thread, which is interrupted when the client disconnects.
+/// Responds to HTTP requests. Each request runs on a separate virtual thread, which is interrupted when the client
+/// disconnects.
 @FunctionalInterface
 public interface Handler {
-    /// Answers `exchange` once, by [Exchange#respond], [Exchange#stream] or [Exchange#upgrade].
+    /// Responds to `exchange` exactly once, with [Exchange#respond], [Exchange#stream] or [Exchange#upgrade].
     ///
-    /// @throws HttpRefusal for a response with its status and message
-    /// @throws IOException if the client has disconnected, or for any other failure, which is answered with 500
+    /// @throws HttpRefusal to send an error response with the refusal's status and message
+    /// @throws IOException if the client has disconnected, or for any other failure, which results in status 500
     void handle(Exchange exchange) throws IOException;
 }

@@ -2,23 +2,25 @@ package io.panal.http;
 
 import java.io.IOException;
 
-/// An error for the client: a status and a sentence for the user, sent as `{"message": "..."}`.
+/// Rejects a request with an HTTP error status and a message for the user, sent as `{"message": "..."}`.
 public final class HttpRefusal extends IOException {
     private static final long serialVersionUID = 1;
     private final int status;
 
-    /// @param status 400 to 599
+    /// Creates an exception that the server sends to the client as an error response.
+    ///
+    /// @param status the HTTP status, 400 to 599
     public HttpRefusal(int status, String message) {
         super(message);
         this.status = status;
     }
 
-    /// The HTTP status, 400 to 599.
+    /// Returns the HTTP status of the error response, 400 to 599.
     public int status() {
         return status;
     }
 
-    /// The sentence for the user.
+    /// Returns the error message for the user; never null.
     public String message() {
         return String.valueOf(getMessage());
     }

@@ -46,41 +46,46 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/// Listens on any number of sockets for one handler.
+/// Serves HTTP/1.1 on any number of unix, TCP and TLS sockets, and passes all requests to one [Handler].
 ///
-/// Uses epoll, because Netty's NIO channel for unix sockets closes both directions when a client closes one.
+/// Uses epoll, because Netty's NIO channel for unix sockets closes both directions when a client closes only the
+/// sending side.
 public final class HttpServer implements Closeable {
     private static final Logger LOG = System.getLogger(HttpServer.class.getName());
     private static final int TCP_KEEPALIVE_SECONDS = 15;
 
-    /// The size of a piece of a request's body. Each piece wakes the reader, and Netty's default is 8 KiB.
+    /// The maximum size of the chunks in which Netty delivers a request body. Larger than Netty's default of 8
+    /// KiB, because each chunk wakes the reader.
     private static final int BODY_CHUNK_BYTES = 64 << 10;
 
     private final Handler handler;
     private final ClientLimits limits;
     private final Map<String, String> fixedHeaders;
-    /// One for each listener, so that handshakes with strangers do not delay clients of the unix socket.
+    /// The event loops, one per listener, so that TLS handshakes with untrusted clients do not delay clients of
+    /// the unix socket.
     private final List<EventLoopGroup> eventLoops = new CopyOnWriteArrayList<>();
     private final ChannelGroup openChannels = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
     private final List<Path> socketFiles = new CopyOnWriteArrayList<>();
+    /// The TLS context of [#listenForAnyKey], which is replaced when the server's certificate is renewed.
     private volatile Optional<SslContext> renewableTlsContext = Optional.empty();
 
-    /// @param fixedHeaders headers of every response
+    /// Creates a server that does not listen on any socket yet.
+    ///
+    /// @param fixedHeaders the headers to add to every response
     public HttpServer(Handler handler, ClientLimits limits, Map<String, String> fixedHeaders) {
         this.handler = handler;
         this.limits = limits;
         this.fixedHeaders = Map.copyOf(fixedHeaders);
     }
 
-    /// Listens on a unix socket for the group of [SocketGroup#find].
+    /// Listens on a unix socket that root and the default group ([SocketGroup#find]) may use.
     public void listenUnix(Path path) throws IOException {
         listenUnix(path, SocketGroup.find());
     }
 
-    /// Listens on a unix socket for root and a group (mode 0660). Replaces a socket file that no process
-    /// listens on.
+    /// Listens on a unix socket that root and `group` may use (mode 0660). Replaces a stale socket file.
     ///
-    /// @throws IOException if another server answers there
+    /// @throws IOException if another server listens on `path`
     public void listenUnix(Path path, GroupPrincipal group) throws IOException {
         if (Files.exists(path)) {
             requireStaleSocket(path);
@@ -97,30 +102,32 @@ public final class HttpServer implements Closeable {
         Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-rw----"));
     }
 
-    /// Listens on TCP without TLS. Use it only on loopback, because every client has root's rights.
+    /// Listens on TCP without TLS. Safe only on loopback, because every client has root's rights.
     ///
-    /// @return the address; port 0 in `address` chooses a free port
+    /// @return the bound address; port 0 in `address` chooses a free port
     public InetSocketAddress listenTcp(InetSocketAddress address) throws IOException {
         return listen(address, Optional.empty());
     }
 
-    /// Listens on TCP with TLS; clients need a certificate if `tls` contains an authority.
+    /// Listens on TCP with TLS, and requires client certificates if `tls` contains a CA.
     ///
-    /// @return the address; port 0 in `address` chooses a free port
+    /// @return the bound address; port 0 in `address` chooses a free port
     public InetSocketAddress listenTls(InetSocketAddress address, Tls tls) throws IOException {
         return listen(address, Optional.of(tls.context()));
     }
 
-    /// Listens on TCP with TLS for clients that check the server's key.
+    /// Listens on TCP with TLS and without client certificates, for clients that verify the server's key.
     ///
-    /// @return the address; port 0 in `address` chooses a free port
+    /// @return the bound address; port 0 in `address` chooses a free port
     public InetSocketAddress listenTls(InetSocketAddress address, PrivateKey key, X509Certificate certificate)
             throws IOException {
         return listen(address, Optional.of(Tls.context(key, certificate)));
     }
 
-    /// Listens on TCP with TLS for a handler that judges [Exchange#certificate] itself. A second call only
-    /// replaces the server's certificate.
+    /// Listens on TCP with TLS and accepts any client certificate, so the handler must validate
+    /// [Exchange#certificate].
+    ///
+    /// A second call only replaces the server's certificate.
     public void listenForAnyKey(InetSocketAddress address, TlsContexts.CertifiedKey serverKey) throws IOException {
         boolean isFirst = renewableTlsContext.isEmpty();
         renewableTlsContext = Optional.of(Tls.contextForAnyKey(serverKey));
@@ -141,9 +148,10 @@ public final class HttpServer implements Closeable {
         return (InetSocketAddress) bind(EpollServerSocketChannel.class, address, listener);
     }
 
-    /// Listens on a socket that the parent process has opened; does not delete its file at the end.
+    /// Listens on a socket inherited from the parent process, as with systemd's socket activation. The socket file
+    /// is not deleted on close.
     ///
-    /// @param tls the TLS settings for a TCP socket; unix sockets need none
+    /// @param tls the TLS settings for a TCP socket; ignored for a unix socket
     public void listenInherited(SystemdSockets.InheritedSocket socket, Optional<Tls> tls) throws IOException {
         Optional<SslContext> context = Optional.empty();
         if (tls.isPresent() && !socket.isUnix()) {
@@ -158,12 +166,14 @@ public final class HttpServer implements Closeable {
         openChannels.add(awaitBind(registered, "socket " + socket.descriptor()));
     }
 
+    /// The limits, the TLS context and the connection budgets of one listening socket.
     private record Listener(ClientLimits limits, Optional<Supplier<SslContext>> tls, ConnectionLimits connections) {
         Listener(ClientLimits limits, Optional<SslContext> tls) {
             this(limits, tls.map(context -> () -> context), new ConnectionLimits(limits.connections()));
         }
     }
 
+    /// Throws if another process accepts connections on the unix socket at `path`.
     private static void requireStaleSocket(Path path) throws IOException {
         try (var probe = SocketChannel.open(StandardProtocolFamily.UNIX)) {
             if (probe.connect(UnixDomainSocketAddress.of(path))) {
@@ -200,6 +210,9 @@ public final class HttpServer implements Closeable {
                 });
     }
 
+    /// Waits until a listening socket is open, and returns the channel.
+    ///
+    /// @param address the address for error messages
     private static Channel awaitBind(ChannelFuture opening, String address) throws IOException {
         try {
             ChannelFuture bound = opening.await();
@@ -215,10 +228,11 @@ public final class HttpServer implements Closeable {
         }
     }
 
+    /// Registers an accepted connection with the listener's budgets, and builds the Netty pipeline.
     private void initConnection(Channel channel, Listener listener) {
         openChannels.add(channel);
         if (channel instanceof EpollSocketChannel tcp) {
-            // Only probes find a client that has left a silent stream.
+            // Only TCP keepalive probes detect a client that has disconnected from an idle stream.
             tcp.config().setKeepAlive(true).setTcpKeepIdle(TCP_KEEPALIVE_SECONDS).setTcpKeepIntvl(TCP_KEEPALIVE_SECONDS);
         }
         listener.tls().ifPresent(context -> channel.pipeline().addLast(new PlainHttpDetector(context.get())));
@@ -238,6 +252,7 @@ public final class HttpServer implements Closeable {
         thread.start();
     }
 
+    /// Runs the handler for one request, and converts exceptions into error responses.
     private void respond(Exchange exchange) {
         try {
             handler.handle(exchange);
@@ -265,6 +280,7 @@ public final class HttpServer implements Closeable {
         }
     }
 
+    /// Sends an error response, or closes the connection if a response has already begun.
     private static void fail(Exchange exchange, int status, String message) {
         if (exchange.hasResponded() || exchange.isClientGone()) {
             exchange.abort();

@@ -12,17 +12,21 @@ import java.util.ArrayDeque;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Passes bytes from the event loop to a blocking reader. Pauses the socket while too much is waiting.
+/// Passes a request's bytes from Netty's event loop to a blocking reader. Applies backpressure by pausing the
+/// socket while too much is buffered.
 final class InboundBytes extends BlockInput {
     private static final int TRUSTED_BUFFER_BYTES_MAX = 1 << 20;
     private static final int UNTRUSTED_BUFFER_BYTES_MAX = 1 << 17;
-    /// A client that sends single bytes fills the memory with their buffers.
+    /// Limits the number of queued buffers, because a client that sends single bytes would fill the memory with
+    /// buffer overhead.
     private static final int QUEUED_BUFFERS_MAX = 256;
 
-    /// While a trusted client sends without a pause, its reader is woken for this much, or after a millisecond.
+    /// The number of buffered bytes that wakes the reader while a trusted client sends without a pause. With fewer
+    /// bytes, the reader wakes after a millisecond.
     private static final int BATCH_BYTES = 1 << 18;
 
     private final BurstDetector pace = new BurstDetector();
+    /// Indicates that the reader waits for a batch of bytes, instead of waking for each buffer.
     private boolean isBatching;
     private final boolean isTrusted;
     private final int bufferBytesMax;
@@ -36,8 +40,10 @@ final class InboundBytes extends BlockInput {
     private long timeoutNanos;
     private @Nullable IOException failure;
 
-    /// @param limits a read fails with 408 after the longest pause within a body
-    /// @param onFirstRead called once, before the reader first waits
+    /// Creates the input stream for one request body.
+    ///
+    /// @param limits the client limits; a read fails with 408 after the longest allowed pause within a body
+    /// @param onFirstRead a callback that runs once, before the reader first waits
     InboundBytes(Channel channel, ClientLimits limits, Runnable onFirstRead) {
         this.channel = channel;
         this.timeoutNanos = limits.timeouts().body().toNanos();
@@ -46,7 +52,8 @@ final class InboundBytes extends BlockInput {
         this.onFirstRead = onFirstRead;
     }
 
-    /// Adds bytes and takes their ownership.
+    /// Queues received bytes for the reader, and takes ownership of the buffer. Pauses the socket if the queue is
+    /// full.
     synchronized void enqueue(ByteBuf bytes) {
         if (failure != null || ended || !bytes.isReadable()) {
             bytes.release();
@@ -65,12 +72,15 @@ final class InboundBytes extends BlockInput {
         }
     }
 
+    /// Marks the end of the input, which the reader reaches after the queued bytes.
     synchronized void end() {
         ended = true;
         notifyAll();
     }
 
-    /// Ends the stream after the waiting bytes, which then need no release: nobody may be left to read them.
+    /// Ends the stream but keeps the queued bytes readable after a disconnect.
+    ///
+    /// Copies the bytes to unpooled buffers, which need no release, because there may be no reader left.
     synchronized void detachFromConnection() {
         for (int left = queuedBuffers.size(); left > 0; left--) {
             queuedBuffers.add(copyToUnpooled(queuedBuffers.remove()));
@@ -78,13 +88,15 @@ final class InboundBytes extends BlockInput {
         end();
     }
 
+    /// Copies the bytes to an unpooled heap buffer, and releases `pooled`.
     private static ByteBuf copyToUnpooled(ByteBuf pooled) {
         ByteBuf copy = Unpooled.wrappedBuffer(ByteBufUtil.getBytes(pooled));
         pooled.release();
         return copy;
     }
 
-    /// The request's body has ended, and raw bytes follow; reading them has no time limit.
+    /// Reopens the stream after the end of the request body for the raw bytes of an upgraded connection, and
+    /// disables the read timeout.
     synchronized void switchToRaw() {
         ended = false;
         timeoutNanos = 0;
@@ -94,7 +106,7 @@ final class InboundBytes extends BlockInput {
         return ended;
     }
 
-    /// Drops waiting bytes; later reads fail with `reason`.
+    /// Discards the queued bytes, and makes later reads fail with `reason`.
     synchronized void fail(IOException reason) {
         if (failure == null) {
             failure = reason;
@@ -103,7 +115,7 @@ final class InboundBytes extends BlockInput {
         notifyAll();
     }
 
-    /// The memory of the waiting bytes.
+    /// Returns the estimated memory of the queued buffers in bytes, including overhead.
     synchronized long heldBytes() {
         return waitingBytes + queuedBuffers.size() * 128L;
     }
@@ -157,6 +169,7 @@ final class InboundBytes extends BlockInput {
         }
     }
 
+    /// Blocks until bytes arrive or the stream ends or fails; throws status 408 after the body timeout.
     private synchronized void awaitInput() throws IOException {
         long deadline = System.nanoTime() + timeoutNanos;
         while (queuedBuffers.isEmpty() && !ended && failure == null) {

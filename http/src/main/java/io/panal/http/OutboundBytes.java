@@ -13,12 +13,15 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Passes bytes from a blocking writer to the event loop. Writing waits while the client does not read.
+/// Passes a response's bytes from a blocking writer to Netty's event loop. Applies backpressure: a write blocks
+/// while the client does not read.
 final class OutboundBytes extends OutputStream {
     static final int BUFFER_BYTES = 1 << 15;
 
-    /// For a trusted client's response that comes in large pieces. With Netty's usual 64 KiB, writer and event loop
-    /// wake each other for every piece, which costs more than the copying.
+    /// The write buffer limits for a bulk response to a trusted client.
+    ///
+    /// With Netty's default of 64 KiB, the writer and the event loop wake each other for every chunk, which costs
+    /// more than the copying.
     private static final WriteBufferWaterMark BULK_WATER_MARK = new WriteBufferWaterMark(128 << 10, 512 << 10);
 
     private final Channel channel;
@@ -29,14 +32,17 @@ final class OutboundBytes extends OutputStream {
     private boolean closed;
     private @Nullable ChannelFuture lastWrite;
 
-    /// @param framing converts bytes to what is written to the channel
+    /// Creates the output stream for one response.
+    ///
+    /// @param isTrusted whether the client may get larger write buffers
+    /// @param framing a function that wraps each buffer in the message to write to the channel
     OutboundBytes(Channel channel, boolean isTrusted, Function<ByteBuf, Object> framing) {
         this.isTrusted = isTrusted;
         this.channel = channel;
         this.framing = framing;
     }
 
-    /// Call this when the socket accepts data again, or is closed.
+    /// Wakes a blocked writer. Must be called when the socket becomes writable again or is closed.
     synchronized void wake() {
         notifyAll();
     }
@@ -89,7 +95,8 @@ final class OutboundBytes extends OutputStream {
         }
     }
 
-    /// Does not wake the event loop, unless it must wait for it.
+    /// Queues bytes on the channel without flushing, so that the event loop is not woken. If the channel's buffer
+    /// is full, first flushes and waits for space.
     private void queue(byte[] source, int offset, int length) throws IOException {
         if (!channel.isWritable()) {
             channel.flush();
@@ -112,7 +119,8 @@ final class OutboundBytes extends OutputStream {
         }
     }
 
-    /// Returns when the kernel has the last byte or the client has left; the connection may then be closed.
+    /// Flushes the stream, and blocks until the kernel has the last byte or the client has disconnected. The
+    /// connection may then be closed safely.
     @Override
     public synchronized void close() throws IOException {
         if (closed) {

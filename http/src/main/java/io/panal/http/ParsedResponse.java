@@ -19,8 +19,10 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// The response of a server that is not trusted, read in limited memory. The stream is its body, or what follows an
-/// upgrade; reading fails if the body is malformed or incomplete.
+/// Parses the HTTP response of an untrusted server in bounded memory.
+///
+/// The stream yields the body, or the raw bytes after an upgrade. Reading fails if the body is malformed or
+/// incomplete.
 public final class ParsedResponse extends BlockInput {
     private static final int HEADER_BYTES_MAX = 16 << 10;
     private static final int CHUNK_BYTES_MAX = 64 << 10;
@@ -31,16 +33,17 @@ public final class ParsedResponse extends BlockInput {
     private ByteBuffer unreadBytes = ByteBuffer.allocate(0);
     private boolean hasEnded;
 
-    /// The server's bytes, in pieces of at most 64 KiB.
+    /// Supplies the raw bytes of the server's response, in chunks of at most 64 KiB.
     @FunctionalInterface
     public interface Source {
-        /// @return empty at the end
+        /// Returns the next chunk of the server's response, or empty at the end of the stream.
         Optional<byte[]> next() throws IOException;
     }
 
-    /// Reads the head.
+    /// Reads and parses the status line and headers of a response.
     ///
-    /// @param method the method of the request
+    /// @param method the HTTP method of the request, because a response to `HEAD` has no body
+    /// @throws IOException if the source ends early, the data is not HTTP, or the headers exceed 16 KiB
     public ParsedResponse(Source source, String method) throws IOException {
         this.source = source;
         var limits = new HttpDecoderConfig().setMaxHeaderSize(HEADER_BYTES_MAX).setMaxChunkSize(CHUNK_BYTES_MAX);
@@ -61,16 +64,18 @@ public final class ParsedResponse extends BlockInput {
         }
     }
 
+    /// Returns the HTTP status code of the response.
     public int status() {
         return head.status().code();
     }
 
-    /// The first value of a header; empty if there is none.
+    /// Returns the first value of a response header, or an empty string if the header is absent.
     public String header(String name) {
         return head.headers().get(name, "");
     }
 
-    /// @return null at the source's end
+    /// Returns the next decoded part of the response: the head, a body chunk or raw bytes. Returns null at the end
+    /// of the source.
     private @Nullable Object decodeNext() throws IOException {
         while (decoder.inboundMessages().isEmpty() && decoder.isOpen()) {
             Optional<byte[]> piece = source.next();
@@ -111,7 +116,9 @@ public final class ParsedResponse extends BlockInput {
         return count;
     }
 
-    /// Counts the next chunk too: a log has one for each line, and a relay flushes whenever nothing is available.
+    /// Returns the number of bytes that can be read without blocking, including the next decoded chunk.
+    ///
+    /// A log stream has a chunk for each line, and a relay flushes whenever nothing is available.
     @Override
     public int available() {
         if (decoder.inboundMessages().peek() instanceof HttpContent next) {

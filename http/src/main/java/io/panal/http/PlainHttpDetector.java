@@ -9,11 +9,11 @@ import io.netty.handler.ssl.SslContext;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/// Checks a connection's first bytes, and answers a plain HTTP request on a TLS socket with dockerd's message.
+/// Inspects the first bytes on a TLS socket, and responds to a plain HTTP request with dockerd's error message.
 ///
-/// All other data goes to TLS, which reports its own errors.
+/// All other data is passed to the TLS handler, which reports TLS errors.
 final class PlainHttpDetector extends ByteToMessageDecoder {
-    /// The first five bytes of a request, as Go's HTTP server checks them.
+    /// The five-byte prefixes that identify a plain HTTP request, as in Go's HTTP server.
     private static final List<String> HTTP_PREFIXES = List.of("GET /", "HEAD ", "POST ", "PUT /", "OPTIO", "DELET");
 
     private static final int PREFIX_BYTES = 5;

@@ -13,10 +13,10 @@ import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.handler.codec.http.LastHttpContent;
 import java.util.List;
 
-/// HTTP/1.1 for one connection, one request at a time.
+/// Decodes HTTP/1.1 requests and encodes responses for one connection, one request at a time.
 ///
-/// Passes what follows a request on unchanged: it may be the next request, or the first raw bytes of a client that
-/// did not wait for the response to its upgrade. Only the response decides which.
+/// Bytes after a request are passed on undecoded: the bytes may be the next request, or the first raw bytes of a
+/// client that did not wait for the upgrade response. Only the response decides which.
 final class RequestCodec extends CombinedChannelDuplexHandler<RequestCodec.Decoder, RequestCodec.Encoder> {
     private final Decoder decoder;
 
@@ -26,23 +26,26 @@ final class RequestCodec extends CombinedChannelDuplexHandler<RequestCodec.Decod
         init(decoder, encoder);
     }
 
-    /// Allows the next request; call this on the event loop.
+    /// Lets the decoder parse the connection's next request. Must be called on the event loop.
     void readNext() {
         decoder.isBetweenRequests = false;
         decoder.headBytes = 0;
     }
 
+    /// Decodes one request at a time, and charges the connection's memory budget for the headers.
     static final class Decoder extends RequestDecoder {
-        /// A byte of a head is copied into buffers and strings.
+        /// The estimated heap cost of one byte of a request head, which is copied into buffers and strings.
         private static final int BYTES_PER_BYTE = 4;
-        /// Each header, parameter and segment of the path becomes several objects.
+        /// The estimated heap cost of one header, query parameter or path segment, each of which becomes
+        /// several objects.
         private static final int BYTES_PER_PART = 256;
 
         private final Encoder encoder;
         private final ConnectionLimits.Entry entry;
         private boolean isBetweenRequests;
         private long headBytes;
-        /// Netty's buffers keep the size of the connection's largest head.
+        /// The estimated memory of the connection's largest request head so far. Netty's buffers do not shrink
+        /// afterwards.
         private long peakHeadBytes;
 
         private Decoder(HttpDecoderConfig configuration, Encoder encoder, ConnectionLimits.Entry entry) {
@@ -79,8 +82,12 @@ final class RequestCodec extends CombinedChannelDuplexHandler<RequestCodec.Decod
             }
         }
 
-        /// Charges the connection for what was read of a head, a chunk's size or trailers, and for a line that waits.
-        /// So a listener exceeds its budget by what one read of one connection becomes.
+        /// Charges the connection for the parsed bytes of a request head, a chunk size or trailers, and for an
+        /// incomplete line.
+        ///
+        /// A listener can therefore exceed the budget by the memory that one read of one connection needs.
+        ///
+        /// @param start the reader index before decoding
         private void chargeHeadMemory(ByteBuf bytes, int start) {
             for (int at = start; at < bytes.readerIndex(); at++) {
                 headBytes += "\n&/".indexOf(bytes.getByte(at)) < 0 ? BYTES_PER_BYTE : BYTES_PER_PART;
@@ -91,7 +98,7 @@ final class RequestCodec extends CombinedChannelDuplexHandler<RequestCodec.Decod
         }
     }
 
-    /// The response to HEAD has the headers of the body that it omits.
+    /// Encodes HTTP responses. For a HEAD request, omits the body but keeps the body's headers.
     static final class Encoder extends HttpResponseEncoder {
         private HttpMethod requestMethod = HttpMethod.GET;
 

@@ -10,17 +10,18 @@ import io.netty.handler.codec.http.HttpVersion;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Reads only requests whose body ends at the same place for every reader.
+/// Decodes HTTP requests, and rejects a request with an ambiguous body length to prevent request smuggling.
 ///
-/// Other requests are refused (with [FramingException] as the cause), and nothing after them is read. Netty would
-/// read `gzip, chunked` as `chunked` and ignore `gzip`. If a proxy reads these differently, an attacker could
-/// smuggle a request past it. Source: RFC 9112, sections 6.1 and 6.3.
+/// The cause of the rejection is a [FramingException], and no further input is read. Netty would read
+/// `gzip, chunked` as `chunked` and ignore `gzip`. If a proxy interprets the header differently, an attacker could
+/// smuggle a request past the proxy. Source: RFC 9112, sections 6.1 and 6.3.
 class RequestDecoder extends HttpRequestDecoder {
     RequestDecoder(HttpDecoderConfig configuration) {
         super(configuration);
     }
 
-    /// Netty calls this after reading a head, before it looks at the body's length.
+    /// Validates the `Transfer-Encoding` header as a side effect. Netty calls this hook after reading the headers
+    /// and before determining the body's length.
     @Override
     protected boolean isContentAlwaysEmpty(HttpMessage request) {
         List<String> fields = request.headers().getAll(HttpHeaderNames.TRANSFER_ENCODING);

@@ -3,7 +3,8 @@ package io.panal.http;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 
-/// Informs the connection about the first bytes of a request, before its head is complete.
+/// Notifies the [Connection] of the first bytes of a request, before the headers are complete, so that the header
+/// timeout can start.
 final class RequestStartDetector extends ChannelInboundHandlerAdapter {
     private final Connection connection;
 

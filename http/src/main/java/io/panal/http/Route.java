@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The paths that an [Endpoint] answers.
+/// Maps an HTTP method and a path pattern to an [Endpoint].
 ///
 /// @param method the HTTP method in capital letters
-/// @param segments literal text, `{name}` for one segment, `{name...}` for one or more (an image's name
-///   contains slashes)
-/// @param endpoint answers the requests
+/// @param segments the pattern: literal text, `{name}` for one segment, or `{name...}` for one or more (an image
+///     name contains slashes)
+/// @param endpoint the handler of matching requests
 record Route(String method, List<String> segments, Endpoint endpoint) {
     Route {
         segments = List.copyOf(segments);
@@ -25,7 +25,8 @@ record Route(String method, List<String> segments, Endpoint endpoint) {
         return List.of((path.startsWith("/") ? path.substring(1) : path).split("/", -1));
     }
 
-    /// Returns the values of the named segments if the path matches.
+    /// Matches the segments of a request path against the pattern, and returns the decoded path variables; empty
+    /// if the path does not match.
     Optional<Map<String, String>> match(List<String> path) {
         Map<String, String> names = new LinkedHashMap<>();
         int extra = path.size() - segments.size();

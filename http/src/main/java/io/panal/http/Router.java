@@ -7,36 +7,41 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Finds the endpoint of a request: `/v1.52/containers/json` and `/containers/json` are the same.
+/// Dispatches each request to the endpoint of the first matching route. The API version prefix is optional:
+/// `/v1.52/containers/json` and `/containers/json` match the same route.
 public final class Router implements Handler {
     private final List<Route> routes = new ArrayList<>();
     private final Endpoint fallback;
 
-    /// @param fallback answers requests that match no route
+    /// Creates a router without routes.
+    ///
+    /// @param fallback the endpoint for requests that match no route
     public Router(Endpoint fallback) {
         this.fallback = fallback;
     }
 
-    /// Answers like dockerd if the path does not exist, or not for this method.
+    /// Responds with 404 "page not found", as dockerd does for an unknown path or an unsupported method.
     public static void notFound(Call call) throws IOException {
         call.exchange().refuse(404, "page not found");
     }
 
-    /// Adds a route; the first match is used.
+    /// Adds a route, and returns this router. The first matching route wins.
     ///
-    /// @param pattern segments of text, `{name}` for one segment, `{name...}` for one or more
+    /// @param pattern the path pattern: literal segments, `{name}` for one segment, `{name...}` for one or more
     public Router on(String method, String pattern, Endpoint endpoint) {
         routes.add(Route.of(method, pattern, endpoint));
         return this;
     }
 
-    /// Stands between a route and its endpoint.
+    /// Intercepts each routed request before the endpoint runs, for example for authorization.
     public interface Interceptor {
-        /// @param route the route, as in [#routes]; empty if none matches
+        /// Handles a routed request, and decides whether to call the endpoint.
+        ///
+        /// @param route the matched route, formatted as in [#routes]; empty if no route matches
         void intercept(String route, Call call, Endpoint endpoint) throws IOException;
     }
 
-    /// Each is a method, a space, and a pattern.
+    /// Returns all registered routes, each formatted as the method, a space and the path pattern.
     public List<String> routes() {
         return routes.stream().map(Route::toString).toList();
     }
@@ -46,6 +51,10 @@ public final class Router implements Handler {
         handle(exchange, (_, call, endpoint) -> endpoint.respond(call));
     }
 
+    /// Finds the request's route, and passes the call and the endpoint to `interceptor`. Responds to any `OPTIONS`
+    /// request directly with 200.
+    ///
+    /// @throws HttpRefusal 400 if the client's API version is not supported
     public void handle(Exchange exchange, Interceptor interceptor) throws IOException {
         if (exchange.method().equals("OPTIONS")) {
             exchange.respondEmpty(200);

@@ -6,15 +6,17 @@ import java.nio.file.attribute.GroupPrincipal;
 import java.nio.file.attribute.UserPrincipalLookupService;
 import java.nio.file.attribute.UserPrincipalNotFoundException;
 
-/// Finds the group that may use the unix socket, which gives root's rights. Like dockerd, uses the group `docker` if
-/// it exists.
+/// Finds the group that may use the daemon's unix socket, which grants root's rights. As in dockerd, the default
+/// is the group `docker`, if present.
 public final class SocketGroup {
     private static final String DEFAULT_GROUP = "docker";
 
     private SocketGroup() {}
 
-    /// @param name name or number of a group
-    /// @throws IOException if there is none
+    /// Looks up a group of the host. The default group `docker` falls back to `root`.
+    ///
+    /// @param name the group's name or GID
+    /// @throws IOException if the group does not exist
     public static GroupPrincipal lookUp(String name) throws IOException {
         if (name.equals(DEFAULT_GROUP)) {
             return find();
@@ -26,7 +28,7 @@ public final class SocketGroup {
         }
     }
 
-    /// Returns the group `docker`, or root's if it does not exist.
+    /// Returns the default group of the unix socket: `docker`, or `root` if the host has no group `docker`.
     public static GroupPrincipal find() throws IOException {
         UserPrincipalLookupService names = FileSystems.getDefault().getUserPrincipalLookupService();
         try {

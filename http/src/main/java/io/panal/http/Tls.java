@@ -15,15 +15,17 @@ import java.util.Optional;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.TrustManager;
 
-/// The files for a TLS socket, as in docker's `--tlscacert`, `--tlscert` and `--tlskey`.
+/// The files that configure a TLS socket, as in docker's `--tlscacert`, `--tlscert` and `--tlskey`.
 ///
-/// @param authority PEM of the authority that signs clients' certificates, which are then required; empty
-///   accepts any client
-/// @param certificate PEM of the server's certificate chain
-/// @param key PEM of its key
+/// @param authority the PEM file of the CA that signs client certificates, which are then required; empty accepts
+///     any client
+/// @param certificate the PEM file of the server's certificate chain
+/// @param key the PEM file of the server's private key
 public record Tls(Optional<Path> authority, Path certificate, Path key) {
 
-    /// Uses only the JDK: Netty's builder tests a sample key and loads all of Bouncy Castle for it.
+    /// Loads the PEM files into a server TLS context.
+    ///
+    /// Uses only the JDK, because Netty's builder tests a sample key and loads all of Bouncy Castle for the test.
     ///
     /// @throws IOException if a file is unreadable or has the wrong content
     SslContext context() throws IOException {
@@ -32,13 +34,14 @@ public record Tls(Optional<Path> authority, Path certificate, Path key) {
                 authority.isPresent() ? Pem.certificates(authority.get()) : List.of());
     }
 
-    /// For a server with a key in memory, without client certificates.
+    /// Creates a server TLS context from a key in memory, without client authentication.
     static SslContext context(PrivateKey key, X509Certificate certificate) throws IOException {
         return context(TlsContexts.keys(List.of(certificate), key), List.of());
     }
 
-    /// Takes any client's certificate, or none. It names no issuers, because the docker client would withhold its
-    /// own.
+    /// Creates a server TLS context that accepts any client certificate, or none.
+    ///
+    /// The handshake lists no accepted issuers, because the docker client would then withhold its certificate.
     static SslContext contextForAnyKey(TlsContexts.CertifiedKey serverKey) throws IOException {
         return context(TlsContexts.keys(List.of(serverKey)), TlsContexts.trustingAnyone(), ClientAuth.OPTIONAL);
     }

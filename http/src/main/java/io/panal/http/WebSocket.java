@@ -28,11 +28,11 @@ import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// The server's side of a WebSocket (RFC 6455, version 13): one thread receives, any thread may send.
+/// Implements the server side of a WebSocket (RFC 6455, version 13). One thread receives; any thread may send.
 public final class WebSocket implements Closeable {
-    /// RFC 6455, section 1.3: the constant that is hashed with the client's key.
+    /// The GUID that the WebSocket handshake hashes together with the client's key (RFC 6455, section 1.3).
     private static final String PROTOCOL_ID = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
-    /// Limit for a message; typed or pasted text is shorter.
+    /// The maximum size of a received message. Typed or pasted text is shorter.
     private static final int MESSAGE_BYTES_MAX = 1 << 20;
     private static final int CHUNK_BYTES = 1 << 14;
 
@@ -52,17 +52,20 @@ public final class WebSocket implements Closeable {
         this.rawStreams = rawStreams;
     }
 
-    /// A client's message.
+    /// A complete text or binary message received from the WebSocket client.
     public sealed interface Message {
+        /// A WebSocket text message from the client.
         record Text(String text) implements Message {}
 
+        /// A WebSocket binary message from the client.
         @SuppressWarnings("ArrayRecordComponent")
         record Binary(byte[] bytes) implements Message {}
     }
 
-    /// Accepts a request for a WebSocket and upgrades the connection.
+    /// Performs the server's WebSocket handshake, and upgrades the connection.
     ///
-    /// @throws HttpRefusal 426 if the request is for something else, 400 if its key is missing
+    /// @throws HttpRefusal 426 if the request is not an upgrade to WebSocket version 13, 400 if
+    ///     `Sec-WebSocket-Key` is missing
     public static WebSocket accept(Exchange exchange) throws IOException {
         boolean isWebSocketUpgrade = exchange.header("Upgrade")
                 .map(protocol -> protocol.toLowerCase(Locale.ROOT).equals("websocket"))
@@ -77,6 +80,7 @@ public final class WebSocket implements Closeable {
         return new WebSocket(exchange, exchange.upgrade(""));
     }
 
+    /// Computes the header `Sec-WebSocket-Accept` from the client's `Sec-WebSocket-Key`.
     static String computeAcceptKey(String key) {
         try {
             byte[] hash = MessageDigest.getInstance("SHA-1")
@@ -87,7 +91,7 @@ public final class WebSocket implements Closeable {
         }
     }
 
-    /// Waits for the next message; answers pings meanwhile.
+    /// Blocks until the next message arrives, and responds to pings in the meantime.
     ///
     /// @return empty if the client has closed the connection or violated the protocol
     public Optional<Message> receive() throws IOException {
@@ -107,7 +111,7 @@ public final class WebSocket implements Closeable {
                 return Optional.empty();
             }
             lastReceivedNanos = System.nanoTime();
-            // The answers to pings arrive between the parts of a message too.
+            // Pongs also arrive between the fragments of a message.
             collected = Math.min(collected + count, 2 * MESSAGE_BYTES_MAX);
             exchange.chargeMemory(collected);
             try {
@@ -119,6 +123,7 @@ public final class WebSocket implements Closeable {
         }
     }
 
+    /// Converts a data frame to a message, or responds to a control frame and returns empty. Releases the frame.
     private Optional<Message> handleFrame(WebSocketFrame frame) throws IOException {
         try {
             return switch (frame) {
@@ -144,31 +149,31 @@ public final class WebSocket implements Closeable {
         try {
             sendClose();
         } catch (IOException _) {
-            // The client has said its last word, and need not wait for this one.
+            // The client has sent a close frame, and need not wait for the reply.
         }
     }
 
-    /// Waits while the client does not read.
+    /// Sends a text message, and blocks while the client does not read.
     public void send(String text) throws IOException {
         write(new TextWebSocketFrame(text));
     }
 
-    /// Waits while the client does not read.
+    /// Sends a binary message, and blocks while the client does not read.
     public void send(byte[] bytes, int offset, int length) throws IOException {
         write(new BinaryWebSocketFrame(Unpooled.wrappedBuffer(bytes, offset, length)));
     }
 
-    /// Sends a ping; the client's answer resets [#silentNanos].
+    /// Sends a ping frame; the client's pong resets [#silentNanos].
     public void ping() throws IOException {
         write(new PingWebSocketFrame());
     }
 
-    /// Tells the client that there will be no more messages.
+    /// Sends a close frame with the status 1000 (normal closure), which announces that no more messages follow.
     public void sendClose() throws IOException {
         write(new CloseWebSocketFrame(1000, ""));
     }
 
-    /// Time since the client's last message or answer.
+    /// Returns the nanoseconds since the client last sent anything, including a pong.
     public long silentNanos() {
         return System.nanoTime() - lastReceivedNanos;
     }

@@ -1,7 +1,7 @@
-/// The HTTP/1.1 server: unix and TLS sockets, one virtual thread for each request, blocking streams, and upgrades to
-/// raw streams. Start at [HttpServer]; [Router] finds the [Endpoint] of a request.
+/// Implements the HTTP/1.1 server: unix and TLS sockets, one virtual thread for each request, blocking streams,
+/// and upgrades to raw streams. Start reading at [HttpServer]; [Router] finds the [Endpoint] of a request.
 ///
-/// **Invariant:** knows nothing of containers, services or nodes; a [Handler] decides each response.
+/// **Invariant:** the package has no notion of containers, services or nodes; a [Handler] decides each response.
 @NullMarked
 package io.panal.http;
 

@@ -27,6 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+/// Verifies that the HTTP server evicts unused and idle connections, so that a connection flood does not block
+/// other clients.
 @Timeout(30)
 class ConnectionLimitsTest {
     private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(2);
@@ -80,7 +82,9 @@ class ConnectionLimitsTest {
         server.close();
     }
 
-    /// @param host the last number of the client's address, 127.0.0.HOST
+    /// Opens a TCP connection to the server from a chosen loopback address.
+    ///
+    /// @param host the last octet of the client's address, `127.0.0.HOST`
     private Socket connect(int host) throws IOException {
         var socket = new Socket();
         opened.add(socket);
@@ -157,7 +161,8 @@ class ConnectionLimitsTest {
         assertThat(retryUntilServed()).isEqualTo("HTTP/1.1 200 OK");
     }
 
-    /// The server learns of a disconnection a moment later.
+    /// Repeats a request until the status is not 503, and returns the status line. The server detects a
+    /// disconnection only after a short delay.
     private String retryUntilServed() throws IOException {
         String response;
         do {

@@ -27,6 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Verifies the [HttpServer] over a unix socket: routing, size limits, timeouts, streaming, upgrades and
+/// half-closed connections.
 @Timeout(30)
 class HttpServerTest {
     private static final ClientLimits SMALL_LIMITS = new ClientLimits(

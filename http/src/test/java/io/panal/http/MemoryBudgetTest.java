@@ -26,7 +26,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// A stranger's connections, each within the limits of one, attack a process with less memory than any daemon.
+/// Verifies that an untrusted client cannot exhaust the HTTP server's heap with many connections that each stay
+/// within the per-connection limits. The server runs in a process with less memory than any daemon.
 @Timeout(60)
 class MemoryBudgetTest {
     private static final int CONNECTIONS = 200;
@@ -37,7 +38,8 @@ class MemoryBudgetTest {
     private static int tlsPort;
     private static int enginePort;
 
-    /// Prints its ports, and serves until its input ends.
+    /// The main class of the server process under attack. Prints the listening ports, and serves until stdin is
+    /// closed.
     static final class Server {
         static void main() throws Exception {
             Handler handler = exchange -> exchange.respond(
@@ -127,7 +129,8 @@ class MemoryBudgetTest {
         attackAtOnce(tls, enginePort, HEAD + "a:b\r\n".repeat(100_000));
     }
 
-    /// The server is stopped while the attack arrives, so that it finds all connections readable at once.
+    /// Sends the attack on many connections, and asserts that another client is served afterwards. The server is
+    /// suspended with SIGSTOP while the data arrives, so that all connections become readable at the same time.
     private static void attackAtOnce(SocketFactory sockets, int port, String attack) throws Exception {
         List<Socket> hostile = new ArrayList<>();
         try {
@@ -174,7 +177,7 @@ class MemoryBudgetTest {
         }
     }
 
-    /// Waits until the server has closed most connections, or has died.
+    /// Waits until the server has closed three quarters of the hostile connections, or has crashed.
     private static void awaitMostClosed(List<Socket> hostile) {
         List<Socket> open = new ArrayList<>(hostile);
         while (open.size() > CONNECTIONS / 4) {

@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
+/// Verifies that [ParsedResponse] makes the already received chunks of an HTTP body available without blocking.
 class ParsedResponseTest {
     @Test
     void chunksThatArrivedTogetherAreAvailableWithoutBlocking() throws IOException {

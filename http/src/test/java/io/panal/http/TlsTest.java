@@ -43,6 +43,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/// Verifies the HTTP server's TLS listener: client certificates, plain HTTP on the TLS port, handshake timeouts
+/// and upgrades.
 @Timeout(60)
 class TlsTest {
     private static final char[] NO_PASSWORD = new char[0];

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// An unreliable network: it forwards bytes to a server, and cuts some connections.
+/// A TCP proxy that simulates an unreliable network: forwards bytes to a server, and cuts some connections.
 public final class FlakyTcpProxy implements AutoCloseable {
     private final ServerSocket listening = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final InetSocketAddress target;
@@ -19,7 +19,10 @@ public final class FlakyTcpProxy implements AutoCloseable {
     private final AtomicInteger cutsLeft;
     private final int cutAfterBytes;
 
-    /// @param cuts total number of connections to cut
+    /// Starts the proxy on a free loopback port.
+    ///
+    /// @param cuts the total number of connections to cut
+    /// @param cutAfterBytes the number of bytes in either direction after which a connection is cut
     public FlakyTcpProxy(InetSocketAddress target, int cuts, int cutAfterBytes) throws IOException {
         this.target = target;
         this.cutsLeft = new AtomicInteger(cuts);
@@ -31,7 +34,7 @@ public final class FlakyTcpProxy implements AutoCloseable {
         return "127.0.0.1:" + listening.getLocalPort();
     }
 
-    /// The number of connections that will still be cut.
+    /// Returns the number of connections that the proxy will still cut.
     public int remainingCuts() {
         return Math.max(0, cutsLeft.get());
     }
@@ -65,7 +68,7 @@ public final class FlakyTcpProxy implements AutoCloseable {
                 }
             }
         } catch (IOException cut) {
-            // The other direction has closed it.
+            // The thread of the opposite direction has closed the sockets.
             return;
         }
     }

@@ -20,8 +20,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
-/// A content store in memory that follows the interface's rules: it keeps partial writes, checks digests at a
-/// commit, and allows one writer for each blob.
+/// An in-memory blob store for tests that follows the contract of [ContentSink]: the store keeps partial writes,
+/// verifies the digest at a commit, and allows a single writer for each blob.
 public final class MemoryContent implements ContentSink, ContentSource {
     public final Map<Digest, byte[]> blobs = new ConcurrentHashMap<>();
     public final Map<Digest, ByteArrayOutputStream> partial = new ConcurrentHashMap<>();

@@ -12,13 +12,14 @@ import java.util.Map;
 import java.util.Random;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Images of random bytes with correct digests.
+/// Creates test images whose layers are random bytes with correct digests.
 public final class SampleImage {
     private SampleImage() {}
 
-    /// Puts an image into the store.
+    /// Adds an image with random layers to the store, and returns the image's manifest.
     ///
-    /// @param layerType media type of its layers, which are `sizes` bytes long
+    /// @param layerType the media type of all layers
+    /// @param sizes the size of each layer in bytes
     public static Manifest.Image create(MemoryContent content, long seed, String layerType, int... sizes)
             throws IOException {
         Random random = new Random(seed);

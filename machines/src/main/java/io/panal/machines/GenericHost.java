@@ -15,9 +15,9 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.List;
 
-/// An existing server that is reached by SSH.
+/// Manages an existing server as a machine, over SSH.
 ///
-/// As in docker-machine's driver, it can be restarted, but not started or stopped.
+/// As with docker-machine's driver `generic`, the server can be restarted, but not started or stopped.
 record GenericHost(MachineSite site, Machine machine, Driver.Generic driver, MachineFolder folder) implements MachineHost {
     private static final int SSH_PROBE_TIMEOUT_MILLIS = 1_000;
 
@@ -26,7 +26,7 @@ record GenericHost(MachineSite site, Machine machine, Driver.Generic driver, Mac
         return new Server(ssh, machine, folder);
     }
 
-    /// Whether the SSH port accepts connections.
+    /// Returns whether the server's SSH port accepts a connection within a second.
     @Override
     public boolean isRunning() throws IOException {
         try (var socket = new Socket()) {
@@ -78,7 +78,8 @@ record GenericHost(MachineSite site, Machine machine, Driver.Generic driver, Mac
         new ServerReadiness(server()).await(_ -> {});
     }
 
-    /// Logs in as the user given at the machine's creation; ssh passes the terminal's type on.
+    /// Returns the `ssh` command line that runs `words` as the user who was named at the machine's creation.
+    /// Ignores `environment`, because ssh forwards the terminal type itself.
     @Override
     public List<String> command(boolean terminal, List<String> environment, List<String> words) {
         return server().ssh().command(terminal, words);

@@ -5,7 +5,7 @@ import io.panal.machines.model.Machine;
 import io.panal.machines.model.MachineSite;
 import io.panal.machines.store.MachineStorage;
 
-/// The hosts of a storage's machines, according to their drivers.
+/// Creates the [MachineHost] that controls a stored machine, according to the machine's driver.
 record Hosts(MachineSite site, MachineStorage storage) {
     MachineHost of(Machine machine) {
         var folder = storage.folder(machine.name());

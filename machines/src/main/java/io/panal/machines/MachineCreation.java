@@ -28,8 +28,10 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 
-/// Creates machines. The record with the address comes first, so that an interrupted creation is visible; then
-/// certificates and namespaces. A machine is complete when its daemon has answered.
+/// Creates machines: first stores the record with the address, so that an interrupted creation is visible, then
+/// creates the certificates and starts the host.
+///
+/// The record is marked complete as soon as the host runs; the creation ends when the daemon has responded.
 final class MachineCreation {
     private final MachineSite site;
     private final MachineStorage storage;
@@ -43,9 +45,9 @@ final class MachineCreation {
         this.removal = new MachineRemoval(site, storage);
     }
 
-    /// Creates several machines at once; they get their addresses in the order of the list.
+    /// Creates several machines concurrently, and allocates the addresses in the order of the list.
     ///
-    /// @throws MachineFailure after all have finished, with one line for each that failed
+    /// @throws MachineFailure after all creations have finished, with one line for each failure
     void createAll(List<MachinePlan> plans, StepProgress progress) throws IOException {
         var reasons = new ArrayList<String>();
         var outcomes = new ArrayList<Future<Machine>>();
@@ -73,6 +75,7 @@ final class MachineCreation {
         }
     }
 
+    /// Waits for one creation, and returns the error message; empty on success.
     private static Optional<String> awaitFailureMessage(Future<Machine> outcome) throws IOException {
         try {
             outcome.get();
@@ -90,7 +93,9 @@ final class MachineCreation {
         }
     }
 
-    /// @param onRegistered called as soon as the machine has its address
+    /// Creates one machine under the machine's lock, and waits until the daemon responds.
+    ///
+    /// @param onRegistered a callback that runs as soon as the machine has an address
     Machine create(MachinePlan plan, StepProgress progress, Runnable onRegistered) throws IOException {
         progress.report(plan.name(), "Running pre-create checks...");
         Requirements.check(storage, plan);
@@ -109,6 +114,7 @@ final class MachineCreation {
         });
     }
 
+    /// Creates a machine's certificates and starts the host. Removes the machine again after a failure.
     private MachineHost.Readiness setUp(Machine machine, ExclusiveFileLock lock, StepProgress progress) throws IOException {
         var name = machine.name();
         try {
@@ -122,6 +128,8 @@ final class MachineCreation {
         }
     }
 
+    /// Registers a new machine. After a failure, removes the lock file and unused shared resources, unless a
+    /// machine of that name exists.
     private Machine registerOrCleanUp(MachinePlan plan, ExclusiveFileLock lock) throws IOException {
         try {
             return register(plan);
@@ -134,6 +142,7 @@ final class MachineCreation {
         }
     }
 
+    /// Allocates an address, creates the network if needed, and stores the machine's incomplete record.
     private Machine register(MachinePlan plan) throws IOException {
         return ExclusiveFileLock.callLocked(locks.ofStorage(), _ -> {
             var taken = new HashMap<Address, MachineName>();
@@ -174,7 +183,10 @@ final class MachineCreation {
                 .orElseThrow(() -> new MachineFailure("no free address in %s".formatted(subnet.cidr())));
     }
 
-    /// The caller holds the machine's lock, so no other command works on it.
+    /// Deletes the leftovers of an interrupted creation with the requested name. The caller holds the machine's
+    /// lock, so no other command is working on the machine.
+    ///
+    /// @throws MachineFailure if the existing machine is complete, or has a different name for the same host
     private void clearUnfinished(MachineName name, Optional<Machine> record, MachineName requested) throws IOException {
         if (record.map(Machine::complete).orElse(false) || !name.equals(requested)) {
             throw MachineFailure.alreadyExists(name.text());
@@ -182,7 +194,7 @@ final class MachineCreation {
         host(name).delete();
     }
 
-    /// Creates the machine's certificates, and replaces existing ones.
+    /// Issues the machine's TLS certificates from the storage's CA, and replaces existing certificates.
     void certify(Machine machine) throws IOException {
         var ca = ExclusiveFileLock.callLocked(locks.ofStorage(), _ -> MachineCa.openOrCreate(storage.certificates()));
         var names = new ArrayList<>(

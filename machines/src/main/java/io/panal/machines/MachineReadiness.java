@@ -16,10 +16,11 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/// Waits until the daemon in a machine answers docker clients. If it does not, reports the end of its log.
+/// Waits until the daemon in a local machine responds to docker clients, and reports the end of the daemon's log
+/// on failure.
 final class MachineReadiness {
     private static final Duration STALL_TIMEOUT = Duration.ofSeconds(60);
-    /// An idle machine needs minutes for so much processor time.
+    /// The CPU time that counts as progress of a starting machine. An idle machine needs minutes to use this much.
     private static final Duration CPU_STEP = Duration.ofMillis(250);
 
     private static final Duration PING_TIMEOUT = Duration.ofSeconds(2);
@@ -42,20 +43,24 @@ final class MachineReadiness {
         this.logStartOffset = logStartOffset;
     }
 
-    /// Call this before the machine starts: everything logged from here on belongs to this start.
+    /// Prepares to wait for a machine's daemon. Must be called before the machine starts, because only later log
+    /// lines are attributed to this start.
     static MachineReadiness of(Machine machine, MachineFolder folder, LocalHost host) throws IOException {
         var length = Files.exists(folder.log()) ? Files.size(folder.log()) : 0;
         return new MachineReadiness(machine, folder, host, length);
     }
 
-    /// @throws MachineFailure after a minute in which the machine hardly used the processor, or earlier
-    ///     if the daemon keeps crashing
+    /// Polls the daemon's `/_ping` until the daemon responds.
+    ///
+    /// @throws MachineFailure after a minute in which the machine hardly used the CPU, or earlier if the daemon
+    ///     keeps crashing
     void await(Consumer<String> waiting) throws IOException {
         var timeout = new ProgressTimeout(STALL_TIMEOUT, System::nanoTime);
         var engine = new InetSocketAddress(machine.address().toString(), Machine.ENGINE_PORT);
         while (true) {
             try {
-                // A machine that is slow to start is also slow to shake hands.
+                // A machine that starts slowly is also slow in the TLS handshake, so the timeout grows with the
+                // wait.
                 client.fetch(engine, "/_ping", PING_TIMEOUT.plus(timeout.elapsed().dividedBy(10)));
                 return;
             } catch (IOException notYet) {
@@ -75,12 +80,14 @@ final class MachineReadiness {
         }
     }
 
+    /// Formats the progress line that is repeated while a machine's daemon does not respond yet.
     static String reminder(Machine machine, ProgressTimeout timeout) {
         return "%s of \"%s\" to respond (%d s)..."
                 .formatted(Machines.WAITING, machine.name(), timeout.elapsed().toSeconds());
     }
 
-    /// A machine whose control group is gone makes no progress.
+    /// Returns the machine's CPU time in units of [#CPU_STEP], as a measure of progress; zero if the machine's
+    /// cgroup is gone.
     private long cpuSteps() {
         try {
             return host.usage().cpuNanos() / CPU_STEP.toNanos();
@@ -89,6 +96,7 @@ final class MachineReadiness {
         }
     }
 
+    /// Creates the failure for a daemon that did not start, with the last lines of the log.
     private MachineFailure startFailure(String symptom, String log, IOException cause) {
         var lines = log.lines().toList();
         var tail = lines.subList(Math.max(0, lines.size() - TAIL_LINES), lines.size());

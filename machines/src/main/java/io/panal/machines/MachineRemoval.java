@@ -13,7 +13,7 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.HashSet;
 
-/// Removes machines, and with the last one everything that they shared.
+/// Removes machines, and cleans up the shared networks and certificates with the last machine.
 final class MachineRemoval {
     private static final System.Logger log = System.getLogger(MachineRemoval.class.getName());
 
@@ -25,7 +25,9 @@ final class MachineRemoval {
         this.storage = storage;
     }
 
-    /// @param lock the machine's lock, which is removed too
+    /// Deletes a machine with all files, and then the shared resources that no machine uses any more.
+    ///
+    /// @param lock the machine's lock, whose file is removed too
     void remove(MachineName name, ExclusiveFileLock lock) throws IOException {
         deleteVirtual(name);
         new LocalHost(site, name, storage.folder(name)).delete();
@@ -33,7 +35,8 @@ final class MachineRemoval {
         removeUnusedResources();
     }
 
-    /// A hypervisor also has its own machine for this record.
+    /// Deletes the machine from the hypervisor, if the record describes a virtual machine. With an unreadable
+    /// record, only kills a QEMU process of the machine.
     private void deleteVirtual(MachineName name) throws IOException {
         try {
             var machine = storage.load(name);
@@ -48,8 +51,8 @@ final class MachineRemoval {
         }
     }
 
-    /// Removes networks without machines. Without any machine, also removes certificates, run directory and
-    /// storage.
+    /// Removes the networks that have no machines. If no machine is left, also removes the certificates, the run
+    /// directory and the storage directory.
     void removeUnusedResources() throws IOException {
         ExclusiveFileLock.runLocked(new StorageLocks(site).ofStorage(), shared -> {
             var names = storage.names();

@@ -10,12 +10,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/// Runs once through everything that each creation does with keys and TLS, so that the class cache contains these
-/// classes: loading them takes longer than creating the namespaces.
+/// Exercises the key and TLS code of a machine's creation once, so that the JVM's class cache contains these
+/// classes. Loading the classes takes longer than creating the namespaces.
 public final class MachineWarmUp {
     private MachineWarmUp() {}
 
-    /// @param directory an empty directory, in which this leaves certificates
+    /// Issues certificates, takes a lock, runs a shell and pings a temporary TLS server, only to load the classes
+    /// involved.
+    ///
+    /// @param directory an empty directory, in which certificates are left behind
     public static void run(Path directory) throws IOException {
         MachineCa.openOrCreate(directory).issueServerCertificate(directory, "rehearsal", List.of("127.0.0.1", "localhost"));
         ExclusiveFileLock.runLocked(directory.resolve("lock"), ExclusiveFileLock::deleteOnClose);

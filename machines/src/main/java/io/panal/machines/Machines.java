@@ -34,15 +34,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// The machines of one storage. Several threads and processes may create, start, stop and remove them at once.
+/// Creates, starts, stops and removes the machines of one storage directory. Several threads and processes may do
+/// so concurrently.
 ///
-/// A [MachineFailure] is something that the user can solve, and its message is for the user. Any other
-/// [IOException] is a problem of the host.
+/// A [MachineFailure] is an error that the user can fix, with a message for the user. Any other [IOException] is a
+/// problem of the host.
 public final class Machines {
-    /// The last step of a creation.
+    /// The last progress line of a machine's creation.
     public static final String UP = "Docker is up and running!";
 
-    /// The beginning of the step that is repeated while a machine's daemon is slow to answer.
+    /// The prefix of the progress line that is repeated while a machine's daemon is slow to respond.
     public static final String WAITING = "Waiting for the daemon";
 
     private final MachineSite site;
@@ -59,7 +60,7 @@ public final class Machines {
         this.hosts = new Hosts(site, storage);
     }
 
-    /// Opens a storage. Its directory is created by the first [#create].
+    /// Opens the machine storage of a site. The first [#create] creates the directory.
     ///
     /// @throws MachineFailure unless this process runs as root
     public static Machines at(MachineSite site) throws IOException {
@@ -67,25 +68,25 @@ public final class Machines {
         return new Machines(site);
     }
 
-    /// Creates a machine and waits until its daemon answers over TLS.
+    /// Creates a machine, and waits until the daemon responds over TLS.
     ///
-    /// Removes first what an interrupted creation of the same name left behind. If the machine cannot be set up,
-    /// everything of it is removed. If only its daemon does not answer, the machine stays, incomplete, so that the
-    /// user can look into it.
+    /// First removes the leftovers of an interrupted creation with the same name. If the machine cannot be set up,
+    /// the machine is removed completely. If only the daemon does not respond, the machine stays, so that the user
+    /// can investigate.
     public Machine create(MachinePlan plan, StepProgress progress) throws IOException {
         return creation.create(plan, progress, () -> {});
     }
 
-    /// Creates several machines at once; they get their addresses in the order of the list.
+    /// Creates several machines concurrently, and allocates the addresses in the order of the list.
     ///
-    /// @throws MachineFailure after all have finished, with one line for each that failed
+    /// @throws MachineFailure after all creations have finished, with one line for each failure
     public void create(List<MachinePlan> plans, StepProgress progress) throws IOException {
         creation.createAll(plans, progress);
     }
 
-    /// Starts a stopped machine, with its address and data, and waits until its daemon answers.
+    /// Starts a stopped machine with the previous address and data, and waits until the daemon responds.
     ///
-    /// @throws MachineFailure if it is already running
+    /// @throws MachineFailure if the machine is already running
     public void start(MachineName name, StepProgress progress) throws IOException {
         ExclusiveFileLock.runLocked(locks.ofMachine(name), _ -> {
             var machine = require(name);
@@ -99,9 +100,9 @@ public final class Machines {
         });
     }
 
-    /// Shuts the machine down: first its daemon, then everything else.
+    /// Shuts a machine down gracefully: first the daemon, then all other processes.
     ///
-    /// @throws MachineFailure if it is already stopped
+    /// @throws MachineFailure if the machine is already stopped
     public void stop(MachineName name, StepProgress progress) throws IOException {
         ExclusiveFileLock.runLocked(locks.ofMachine(name), _ -> {
             var machine = require(name);
@@ -113,9 +114,9 @@ public final class Machines {
         });
     }
 
-    /// Cuts the machine's power.
+    /// Stops a machine immediately, like a power cut.
     ///
-    /// @throws MachineFailure if it is already stopped
+    /// @throws MachineFailure if the machine is already stopped
     public void kill(MachineName name, StepProgress progress) throws IOException {
         ExclusiveFileLock.runLocked(locks.ofMachine(name), _ -> {
             var machine = require(name);
@@ -127,7 +128,7 @@ public final class Machines {
         });
     }
 
-    /// Shuts the machine down if it is running, and starts it.
+    /// Shuts a machine down if running, starts the machine again, and waits until the daemon responds.
     public void restart(MachineName name, StepProgress progress) throws IOException {
         ExclusiveFileLock.runLocked(locks.ofMachine(name), _ -> {
             var machine = require(name);
@@ -138,8 +139,8 @@ public final class Machines {
         });
     }
 
-    /// Removes a machine and its disk, even if it is running or its record is unreadable. Network and certificates
-    /// are removed with the last machine.
+    /// Removes a machine and the machine's disk, even if the machine is running or the record is unreadable. The
+    /// network and the CA are removed with the last machine.
     public void remove(MachineName name) throws IOException {
         requireExisting(name);
         ExclusiveFileLock.runLocked(locks.ofMachine(name), lock -> {
@@ -148,13 +149,13 @@ public final class Machines {
         });
     }
 
-    /// Removes what a creation left that was interrupted before its machine existed. Does nothing while there are
-    /// machines.
+    /// Removes the networks and certificates that a creation left behind when interrupted before the machine
+    /// existed. Keeps everything that existing machines use.
     public void tidy() throws IOException {
         new MachineRemoval(site, storage).removeUnusedResources();
     }
 
-    /// Replaces the certificates of the machine's server, and restarts a running daemon to use them.
+    /// Reissues a machine's server certificates, and restarts a running daemon with the new certificates.
     public void renewCertificate(MachineName name) throws IOException {
         ExclusiveFileLock.runLocked(locks.ofMachine(name), _ -> {
             var machine = require(name);
@@ -163,12 +164,12 @@ public final class Machines {
         });
     }
 
-    /// All names in alphabetical order, including those of unfinished creations.
+    /// Returns the names of all machines in alphabetical order, including unfinished creations.
     public List<MachineName> names() throws IOException {
         return List.copyOf(storage.names());
     }
 
-    /// The networks that machines are on.
+    /// Returns the subnets to which at least one machine of this storage is attached.
     public Set<MachineSubnet> subnets() throws IOException {
         var subnets = new LinkedHashSet<MachineSubnet>();
         for (var name : storage.names()) {
@@ -177,7 +178,7 @@ public final class Machines {
         return subnets;
     }
 
-    /// The machine's record.
+    /// Loads the stored record of a machine.
     ///
     /// @throws MachineFailure if no machine has this name
     public Machine require(MachineName name) throws IOException {
@@ -185,14 +186,15 @@ public final class Machines {
         return storage.load(name).orElseThrow(() -> MachineFailure.notFound(name.text()));
     }
 
-    /// Whether the machine runs, without asking its engine.
+    /// Returns whether a machine is starting, running, stopped or broken, without contacting the daemon.
     public MachineState state(MachineName name) throws IOException {
         return state(require(name));
     }
 
-    /// The machine as `ls` shows it. A running machine's engine is asked for its version and role.
+    /// Returns a machine's row for `panal machine ls`. Queries a running machine's daemon for the version and the
+    /// swarm role.
     ///
-    /// @param timeout the time limit for connecting to the engine, and again for its answer
+    /// @param timeout the time limit for connecting to the daemon, and again for the response
     public MachineListing listing(MachineName name, Duration timeout) throws IOException {
         var startNanos = System.nanoTime();
         Optional<Machine> record;
@@ -227,12 +229,12 @@ public final class Machines {
         return new MachineListing(name, record, state, engine, error, Duration.ofNanos(System.nanoTime() - startNanos));
     }
 
-    /// The output of `inspect`: the record in docker-machine's format.
+    /// Returns a machine's record in docker-machine's JSON format, for `panal machine inspect`.
     public Map<String, Object> inspect(MachineName name) throws IOException {
         return MachineConfigJson.write(require(name), storage);
     }
 
-    /// Asks a running machine's engine for its version and role.
+    /// Queries `/info` of a running machine's daemon for the version, the swarm role and the warnings.
     public ReportedEngine queryEngine(Machine machine, Duration timeout) throws IOException {
         var engine = new InetSocketAddress(machine.address().toString(), Machine.ENGINE_PORT);
         var response = DaemonProbe.fromCertificates(folder(machine).path()).fetch(engine, "/info", timeout);
@@ -251,34 +253,35 @@ public final class Machines {
         return new ReportedEngine(version, role, String.join("; ", warnings));
     }
 
-    /// Runs a program in a machine as root, without input, and collects its output.
+    /// Runs a program inside a machine with empty stdin, and returns the exit status and the output. The program
+    /// runs as root, or as the login user over SSH.
     ///
     /// @throws MachineFailure if the machine is not running
     public CommandResult execute(MachineName name, List<String> arguments) throws IOException {
         return requireRunningHost(name).execute(arguments);
     }
 
-    /// The command of this host that runs a program in a running machine: as root, or over SSH as the user given at
-    /// the machine's creation.
+    /// Returns the command line with which this host runs a program inside a running machine: as root, or over SSH
+    /// as the user who was named at the machine's creation.
     ///
-    /// @param terminal    whether the program gets a terminal, connected to the caller's own
-    /// @param environment entries of the form `NAME=value`
+    /// @param terminal whether the program gets a terminal that is connected to the caller's terminal
+    /// @param environment the environment variables, each as `NAME=value`
     public List<String> command(MachineName name, boolean terminal, List<String> environment, List<String> words)
             throws IOException {
         return requireRunningHost(name).command(terminal, environment, words);
     }
 
-    /// The command of this host that enters a running machine of namespaces as root. Append the program and its
-    /// arguments.
+    /// Returns the command prefix that enters a running local (namespace) machine as root. The caller appends the
+    /// program and the arguments.
     ///
-    /// @param terminal    whether the program gets a terminal, connected to the caller's own
-    /// @param environment entries of the form `NAME=value`
+    /// @param terminal whether the program gets a terminal that is connected to the caller's terminal
+    /// @param environment the environment variables, each as `NAME=value`
     public List<String> execPrefix(MachineName name, boolean terminal, List<String> environment) throws IOException {
         return requireRunningLocalHost(name).execPrefix(terminal, environment);
     }
 
-    /// The root directory of a running machine. Its links lead to this host's files unless they are resolved
-    /// inside it.
+    /// Returns the host's path to the root directory of a running local machine. Symlinks there lead to this
+    /// host's files, unless resolved inside that root.
     ///
     /// @throws MachineFailure if the machine is not running
     public Path root(MachineName name) throws IOException {
@@ -286,24 +289,26 @@ public final class Machines {
         return Path.of("/proc", Long.toString(process), "root");
     }
 
+    /// Returns the CPU time and the memory that a local machine uses.
+    ///
     /// @throws MachineFailure if the machine is not running
     public MachineUsage usage(MachineName name) throws IOException {
         return requireRunningLocalHost(name).usage();
     }
 
-    /// Causes a fault in a running machine. It lasts until it is undone or the machine stops.
+    /// Injects a fault into a running machine. The fault lasts until [#clearFault] is called or the machine stops.
     ///
     /// @throws MachineFailure if the machine is not running or does not support this fault
     public void injectFault(MachineName name, Fault fault) throws IOException {
         ExclusiveFileLock.runLocked(locks.ofMachine(name), _ -> new FaultScript(site, require(name)).inject(fault));
     }
 
-    /// Undoes a fault; does nothing if the machine does not have it.
+    /// Undoes an injected fault; does nothing if the machine does not have the fault.
     public void clearFault(MachineName name, Fault fault) throws IOException {
         ExclusiveFileLock.runLocked(locks.ofMachine(name), _ -> new FaultScript(site, require(name)).clear(fault));
     }
 
-    /// The directory with the ca.pem, cert.pem and key.pem that docker clients need for the machine.
+    /// Returns the directory with the `ca.pem`, `cert.pem` and `key.pem` that docker clients need for a machine.
     public Path certificates(MachineName name) {
         return storage.folder(name).path();
     }
@@ -321,7 +326,8 @@ public final class Machines {
         return "its creation was not finished: create it again, or panal machine rm %s".formatted(name);
     }
 
-    /// A machine that was running stays, even if the command that created it was interrupted.
+    /// Marks the record of a machine that has been running as complete, so that the machine stays even if the
+    /// creating command was interrupted.
     private void markComplete(Machine machine) throws IOException {
         if (!machine.complete()) {
             storage.save(machine.withCreationComplete());

@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A machine of this host's namespaces.
+/// Controls a local machine that consists of Linux namespaces on this host.
 record NamespaceHost(MachineSite site, Machine machine, MachineFolder folder) implements MachineHost {
     private LocalHost local() {
         return new LocalHost(site, machine.name(), folder);
@@ -22,7 +22,8 @@ record NamespaceHost(MachineSite site, Machine machine, MachineFolder folder) im
         return local().initPid().isPresent();
     }
 
-    /// The machine's network exists since the machine got its address.
+    /// Starts the machine's namespaces for the first time. The network already exists, because allocating the
+    /// machine's address creates the network.
     @Override
     public Readiness create(StepProgress progress) throws IOException {
         var readiness = MachineReadiness.of(machine, folder, local());
@@ -48,8 +49,11 @@ record NamespaceHost(MachineSite site, Machine machine, MachineFolder folder) im
         LocalHost.unplug(machine);
     }
 
-    /// Cuts the power of the disk, removes the network interface, and only then kills the processes: the kernel
-    /// closes the connections of a killed process, but a host without power does not.
+    /// Simulates a power cut: shuts down the disk, removes the network interface, and only then kills the
+    /// processes.
+    ///
+    /// The order matters, because the kernel closes the connections of a killed process, which a host without
+    /// power would not do.
     @Override
     public void kill() throws IOException {
         try {

@@ -13,7 +13,8 @@ import java.net.SocketException;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/// Waits for the daemon of a host that is reached by SSH. If it does not answer, asks the host for the reason.
+/// Waits for the daemon of a machine that is reached by SSH, and diagnoses the cause over SSH if the daemon does
+/// not respond.
 record ServerReadiness(Server server) implements MachineHost.Readiness {
     private static final Duration STALL_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration SSH_CHECK_INTERVAL = Duration.ofSeconds(15);
@@ -53,7 +54,8 @@ record ServerReadiness(Server server) implements MachineHost.Readiness {
         }
     }
 
-    /// Whether the connection failed; a host that accepted it may just be slow.
+    /// Returns whether the TCP connection itself failed, as with a firewall. A host that accepted the connection
+    /// may just be slow.
     private static boolean isConnectionFailure(IOException failure) {
         return failure instanceof SocketException || SocketFailure.of(failure) == SocketFailure.UNANSWERED;
     }

@@ -4,14 +4,15 @@ import io.panal.machines.model.MachineName;
 import io.panal.machines.model.MachineSite;
 import java.nio.file.Path;
 
-/// The lock files of a storage. Take a machine's own lock before the shared one.
+/// Names the lock files of a machine storage. A machine's lock must be acquired before the storage-wide lock.
 record StorageLocks(MachineSite site) {
-    /// Held while a command changes one machine.
+    /// Returns the lock file that a command holds while changing one machine.
     Path ofMachine(MachineName name) {
         return site.runDirectory().resolve("locks").resolve(name.text());
     }
 
-    /// Held while addresses, networks or certificates are assigned or released.
+    /// Returns the storage-wide lock file, which is held while addresses, networks or certificates are allocated
+    /// or released.
     Path ofStorage() {
         return site.runDirectory().resolve("lock");
     }

@@ -18,9 +18,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
-/// A virtual machine with its own Debian, reached by SSH.
+/// Controls a machine that is a QEMU or VirtualBox virtual machine with Debian, reached by SSH.
 record VirtualHost(MachineSite site, Machine machine, Driver.Virtual driver, MachineFolder folder) implements MachineHost {
-    /// With an emulated processor, Debian takes minutes to start and to stop.
+    /// The longest wait for a virtual machine to accept SSH. With an emulated CPU, Debian takes minutes to start
+    /// and to stop.
     private static final Duration BOOT_TIMEOUT = Duration.ofMinutes(10);
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofMinutes(2);
 
@@ -40,7 +41,7 @@ record VirtualHost(MachineSite site, Machine machine, Driver.Virtual driver, Mac
         return new Server(ssh, machine, folder);
     }
 
-    /// Removes the virtual machine, but not its folder.
+    /// Deletes the virtual machine from the hypervisor, but leaves the machine's folder.
     void delete() throws IOException {
         hardware().delete();
     }

@@ -1,7 +1,7 @@
-/// Hosts for nodes.
+/// Creates and manages the hosts on which nodes run: network namespaces, virtual machines, and servers reached by
+/// SSH.
 ///
-/// **Invariant:** this module knows only how to install and start the daemon in a machine; it never changes
-/// a swarm.
+/// **Invariant:** this module only installs and starts the daemon in a machine, and never changes a swarm.
 @NullMarked
 package io.panal.machines;
 

@@ -17,6 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/// Verifies that local machines recover from a killed creation, a crashed daemon, a host reboot and a corrupt
+/// configuration file.
 @RequiresRoot
 class CrashTest {
     @ParameterizedTest(name = "killed at: {0}")

@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 
-/// Creates a machine in a separate process, and stops at a step, where the test kills it.
+/// The main class of a process that creates a machine and pauses at a chosen step, where the test kills the
+/// process.
 public final class CreateForKill {
     private CreateForKill() {}
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 
-/// Waits for a condition.
+/// Polls a value until the value equals the expected string, and fails the test after 20 seconds.
 final class Eventually {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// Another host: a network namespace with a listener, which can be reached only through this host.
+/// A simulated external host: a network namespace with a TCP listener, which is reachable only through this host.
 final class ExternalHost implements AutoCloseable {
     static final int PORT = 4711;
 
@@ -16,7 +16,9 @@ final class ExternalHost implements AutoCloseable {
         this.listener = listener;
     }
 
-    /// @param network three octets; this host gets .1 and the other one .2
+    /// Creates the network namespace, and waits until the listener is ready.
+    ///
+    /// @param network the first three octets of the subnet; this host gets `.1` and the external host `.2`
     static ExternalHost start(String network) throws Exception {
         sh("""
                 ip netns add panal-outside
@@ -49,7 +51,7 @@ final class ExternalHost implements AutoCloseable {
         return network + ".2";
     }
 
-    /// The first client that the listener saw.
+    /// Returns the source address of the listener's first unread connection, and waits up to five seconds.
     String awaitClientAddress() throws Exception {
         return CompletableFuture.supplyAsync(() -> {
                     try {
@@ -71,7 +73,7 @@ final class ExternalHost implements AutoCloseable {
         new ProcessBuilder("sh", "-c", script).inheritIO().start().waitFor();
     }
 
-    /// Prints the address of each client.
+    /// The main class of the external host's TCP listener, which prints the source address of each client.
     static final class Listener {
         public static void main(String[] none) throws IOException {
             try (var server = new java.net.ServerSocket(PORT)) {

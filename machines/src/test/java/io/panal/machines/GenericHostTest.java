@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/// Verifies the `generic` driver, which turns an existing host into a machine over SSH.
 @RequiresRoot
 class GenericHostTest {
     private static final MachineName NAME = new MachineName("server-1");

@@ -14,7 +14,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/// A storage of real machines for one test, with its own temporary directory and network.
+/// A set of real local machines for a single test, with a dedicated temporary storage directory and network.
+/// Closing the lab removes all machines.
 final class Lab implements AutoCloseable {
     final Path storage;
     final MachineSite site;
@@ -28,7 +29,10 @@ final class Lab implements AutoCloseable {
         this.subnet = subnet;
     }
 
-    /// @param network for example `10.231.7.1/24`; must differ between tests that may run at the same time
+    /// Creates an empty lab whose machines run the [StandInDaemon].
+    ///
+    /// @param network the host's address and prefix length, such as `10.231.7.1/24`; must differ between tests
+    ///     that may run concurrently
     static Lab open(String network) throws IOException {
         return open(network, daemonCommand());
     }
@@ -52,8 +56,10 @@ final class Lab implements AutoCloseable {
         return new Lab(storage, site, Machines.at(site), MachineSubnet.parse(network));
     }
 
-    /// A new directory, which `setup/clean-run` finds by the run's name. It is not in /tmp, because a machine's own
-    /// /tmp would hide a storage that should not be visible.
+    /// Creates a directory in `/var/tmp`, which `setup/clean-run` finds by the test run's name.
+    ///
+    /// The directory is not in `/tmp`, because a machine's private `/tmp` would hide the storage even if the
+    /// isolation under test failed.
     static Path createTempDirectory() throws IOException {
         var run = System.getenv().getOrDefault("PANAL_TEST_RUN", "");
         return Files.createTempDirectory(Path.of("/var/tmp"), "panal-machines-test-" + run);

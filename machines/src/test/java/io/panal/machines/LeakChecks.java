@@ -9,13 +9,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/// Checks that machines leave nothing on the host.
+/// Asserts that removed machines leave no interfaces, firewall tables, mounts or cgroups on the host.
 final class LeakChecks {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private LeakChecks() {}
 
-    /// Nothing of a network and its machines is left. The kernel may need a moment to remove network namespaces.
+    /// Asserts that no interface, nftables table or mount of a network's machines remains. Waits up to five
+    /// seconds, because the kernel removes network namespaces asynchronously.
     static void assertNoLeftovers(String network) throws Exception {
         var hex = Address.parse(network).hex().substring(0, 6);
         var deadline = System.nanoTime() + TIMEOUT.toNanos();
@@ -27,7 +28,7 @@ final class LeakChecks {
         assertThat(Files.readString(Path.of("/proc/self/mounts"))).doesNotContain("panal-machines-test-");
     }
 
-    /// No control group of a storage is left.
+    /// Asserts that no cgroup of the machine storage with the key `key` remains.
     static void assertNoCgroups(String key) throws IOException {
         try (var groups = Files.find(Path.of("/sys/fs/cgroup"), 2, (path, _) -> path.endsWith(key))) {
             assertThat(groups).isEmpty();

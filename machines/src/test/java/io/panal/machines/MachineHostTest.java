@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
+/// Verifies the resource limits and the networking of local machines, and the isolation from the host.
 @RequiresRoot
 class MachineHostTest {
     @Test

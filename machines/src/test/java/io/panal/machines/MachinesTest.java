@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/// Verifies the lifecycle of local machines: create, stop, kill, restart and remove.
 @RequiresRoot
 class MachinesTest {
     @Test
@@ -61,7 +62,7 @@ class MachinesTest {
     void theStoragesCgroupStaysWhileAnotherMachineStarts() throws Exception {
         try (var lab = Lab.open("10.231.8.1/24")) {
             var name = lab.create("node1");
-            // A start that has not made its own group yet.
+            // Simulates a starting machine that has not created its cgroup yet.
             var starting = Files.createDirectory(lab.site.runDirectory().resolve("machines/node2"));
 
             lab.machines.kill(name, StepProgress.silent());

@@ -5,7 +5,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// A host with a real SSH server. It has its own network and processes, and an overlay on this host's files.
+/// A simulated remote host with a real SSH server. The host has separate network and PID namespaces, and an
+/// overlay file system on this host's files.
 final class SshHost implements AutoCloseable {
     private static final String SETUP_SCRIPT = """
             set -e
@@ -68,7 +69,9 @@ final class SshHost implements AutoCloseable {
         this.server = server;
     }
 
-    /// @param network three octets; this host gets .1 and the other one .2
+    /// Creates the host, and waits until the SSH server is ready.
+    ///
+    /// @param network the first three octets of the subnet; this host gets `.1` and the SSH host `.2`
     static SshHost start(String network) throws Exception {
         var place = Lab.createTempDirectory();
         Files.createDirectory(place.resolve("top"));
@@ -112,12 +115,12 @@ final class SshHost implements AutoCloseable {
         return Address.parse(network + ".2");
     }
 
-    /// The private key that it accepts.
+    /// Returns the path of the private key that the SSH server accepts.
     String privateKeyPath() {
         return directory.resolve("key").toString();
     }
 
-    /// A file in this host's directory that is removed with it.
+    /// Returns a path in the fixture's temporary directory, which [#close] deletes.
     Path file(String name) {
         return directory.resolve(name);
     }

@@ -20,7 +20,8 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
-/// A minimal daemon for machines: it accepts dockerd's flags, checks client certificates, and ends properly.
+/// A minimal fake daemon for machine tests. Accepts dockerd's flags, requires TLS client certificates, and records
+/// each start and each graceful exit in a file.
 public final class StandInDaemon {
     private static final String INFO = """
             {"ServerVersion": "28.5.2", "Driver": null, "Swarm": {"LocalNodeState": "active", "ControlAvailable": true},

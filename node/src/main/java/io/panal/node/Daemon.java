@@ -91,13 +91,13 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
-/// The daemon: connects everything that runs in this node's process.
+/// Starts, wires and stops all components of a node's daemon process.
 public final class Daemon {
-    /// Version of this program.
+    /// The release version of Panal, as reported by the Engine API.
     public static final String VERSION = Release.CURRENT;
 
     private static final System.Logger LOG = System.getLogger(Daemon.class.getName());
-    /// Exit code for failures after which a supervisor should restart the daemon.
+    /// The exit code after a fatal failure, which a supervisor should handle by restarting the daemon.
     private static final int FATAL_EXIT_CODE = 70;
 
     private final ReloadableSettings settings;
@@ -105,6 +105,7 @@ public final class Daemon {
     private final SystemdNotifier systemd = SystemdNotifier.of(System.getenv());
     private final SystemdNotifier.StartupProgress startup = systemd.beginStartup();
     private final CountDownLatch stopRequested = new CountDownLatch(1);
+    /// The reason of the first fatal failure; empty during normal operation.
     private final AtomicReference<Optional<String>> fatalFailure = new AtomicReference<>(Optional.empty());
 
     private Daemon(ReloadableSettings settings) {
@@ -112,17 +113,16 @@ public final class Daemon {
         this.options = settings.options();
     }
 
-    /// Checks the settings without starting a daemon.
+    /// Validates the flags and the configuration file without starting a daemon.
     ///
-    /// @throws IOException if a daemon could not start with them, with a message for the user
+    /// @throws IOException if the settings are invalid, with a message for the user
     public static void check(Configuration.CommandLine commandLine) throws IOException {
         var _ = new ReloadableSettings(commandLine);
     }
 
-    /// Runs until a signal stops the process (TERM, INT), or until something fails that needs a restart. HUP
-    /// reloads the settings.
+    /// Runs the daemon until SIGTERM, SIGINT or a failure that requires a restart. SIGHUP reloads the settings.
     ///
-    /// Containers continue to run, and the next daemon manages them.
+    /// Containers keep running after the exit, and the next daemon adopts the containers.
     ///
     /// @return the process's exit code
     /// @throws IOException if the daemon cannot start, with a message for the user
@@ -152,7 +152,7 @@ public final class Daemon {
         return new Daemon(settings).run();
     }
 
-    /// Refuses a kernel or a C library that is too old, and warns of an untested kernel.
+    /// Rejects a kernel or C library that is too old, and logs a warning for an untested kernel.
     private static void checkHost() throws IOException {
         KernelVersion kernel = KernelVersion.ofHost();
         Optional<String> refusal = kernel.findRefusal().or(Bindings::findRefusal);
@@ -198,7 +198,8 @@ public final class Daemon {
         throw dataRootInUseError();
     }
 
-    /// Two daemons in one network namespace would each replace the other's kernel rules for ever.
+    /// Claims the host's network namespace for this daemon until the descriptor is closed. Two daemons in the same
+    /// namespace would endlessly overwrite each other's kernel rules.
     private static OpenDescriptor reserveHostNetwork() throws IOException {
         return NetworkNamespace.reserve("panal-daemon")
                 .orElseThrow(
@@ -220,6 +221,7 @@ public final class Daemon {
         }
     }
 
+    /// Creates all components, serves the Engine API until a stop is requested, and returns the exit code.
     private int serve(Stopwatch sinceStart) throws IOException, InterruptedException {
         boolean isHostStopping;
         AtomicReference<Optional<SwarmNode>> swarm = new AtomicReference<>(Optional.empty());
@@ -383,12 +385,12 @@ public final class Daemon {
         return fatalFailure.get().isPresent() ? FATAL_EXIT_CODE : 0;
     }
 
-    /// The socket on which this daemon answers managers' requests about its tasks.
+    /// Returns the Unix socket on which this daemon serves the managers' requests about local tasks.
     private Path tasksSocket() {
         return options.directories().run().resolve("tasks.sock");
     }
 
-    /// Writes the list of DNS servers for containers if it differs from the host's.
+    /// Writes the `resolv.conf` for containers, if the daemon's DNS settings override the host's settings.
     private void writeResolvers() throws IOException {
         Path host = ContainerDefaults.DEFAULT.resolvers();
         if (!options.containers().resolvers().equals(host)) {
@@ -421,6 +423,7 @@ public final class Daemon {
 
     private final CountDownLatch stopped = new CountDownLatch(1);
 
+    /// Requests shutdown, and blocks until the daemon has stopped. Runs as the JVM's shutdown hook.
     private void stop() {
         stopRequested.countDown();
         Interrupts.runOrReturn(stopped::await);
@@ -434,15 +437,15 @@ public final class Daemon {
         }
     }
 
-    /// An orderly stop may wait for the very thread that has failed.
+    /// Halts the JVM after 15 seconds, because an orderly shutdown may wait forever for the failed thread.
     private void haltLater() {
         Interrupts.runOrReturn(() -> Thread.sleep(Duration.ofSeconds(15)));
         Runtime.getRuntime().halt(FATAL_EXIT_CODE);
     }
 
-    /// The parts for this host alone: containers and networks.
+    /// The components that work without a swarm: containerd, the containers and the data plane.
     ///
-    /// @param runc version of runc
+    /// @param runc the version of runc
     private record HostRuntime(
             ContainerdProcess process, Containerd client, Containers containers, Dataplane dataplane, String runc)
             implements AutoCloseable {
@@ -455,6 +458,7 @@ public final class Daemon {
         }
     }
 
+    /// Starts containerd, and adopts this host's existing containers and networks.
     private HostRuntime openHostRuntime(AtomicReference<Optional<SwarmNode>> swarm, ContainerEventPublisher watch)
             throws IOException, InterruptedException {
         try (ExecutorService scope = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -479,8 +483,8 @@ public final class Daemon {
         }
     }
 
-    /// Removes from this host what belonged to the former swarm, even if the client that asked for it has
-    /// disconnected.
+    /// Removes the task containers and networks of the swarm that this node has left. Completes even if the
+    /// requesting client disconnects.
     private static void removeSwarm(HostRuntime runtime, LocalNetworks networks) throws IOException {
         boolean _ = SingleUseThread.run(() -> {
             try {
@@ -512,6 +516,7 @@ public final class Daemon {
                 options.containers());
     }
 
+    /// Returns the current labels and registry settings, as reported by `docker info`.
     private EngineFacts.Settings engineSettings() {
         DaemonOptions.Registries registries = settings.options().registries();
         return new EngineFacts.Settings(

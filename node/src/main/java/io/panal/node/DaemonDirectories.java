@@ -8,30 +8,31 @@ import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
-/// Creates the daemon's two directories and denies other users access: volumes contain set-user-id programs and
-/// users' data.
+/// Creates the daemon's data root and exec root, and denies other users access, because volumes contain setuid
+/// programs and users' data.
 ///
-/// The files in them keep the modes that containers need, because containers reach their mounts by other paths.
-/// Observed with dockerd 28: mode 0710, owner root.
+/// The files inside keep the modes that containers need, because containers reach mounts through other paths.
+/// dockerd 28 was observed to use mode 0710 and owner root.
 final class DaemonDirectories {
     private static final String DIRECTORY_PERMISSIONS = "rwx--x---";
     private static final int STICKY_BIT = 01000;
-    /// Restricting one of these would lock all users out of their host.
+    /// The directories that must never be a daemon root, because restricting access would lock all users out of
+    /// the host.
     private static final Set<String> SYSTEM_DIRECTORIES = Set.of("/", "/run", "/var", "/var/lib", "/home", "/etc", "/usr");
 
     private DaemonDirectories() {}
 
-    /// Creates and restricts the data root.
+    /// Creates the data root, with access for root only.
     ///
-    /// @throws IOException if other users need this directory
+    /// @throws IOException if the path is a directory that other users share
     static void createDataRoot(Path path) throws IOException {
         createRestricted(path, "--data-root");
         setGroup(path, path.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByGroupName("root"));
     }
 
-    /// Creates and restricts the directory for sockets; the group that may use the API's socket can enter it.
+    /// Creates the directory for sockets, which only root and the API socket's group can enter.
     ///
-    /// @throws IOException if other users need this directory
+    /// @throws IOException if the path is a directory that other users share
     static void createExecRoot(Path path, GroupPrincipal users) throws IOException {
         createRestricted(path, "--exec-root");
         setGroup(path, users);

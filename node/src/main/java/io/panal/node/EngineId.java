@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.UUID;
 
-/// This engine's id (ID in `docker info`), kept over restarts.
+/// Stores the engine's unique ID, which `docker info` shows and which survives restarts.
 final class EngineId {
     private EngineId() {}
 

@@ -5,15 +5,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
-/// Detects whether the daemon stops because its host shuts down, which ends all containers too.
+/// Detects whether the daemon is stopping because the host is shutting down, which also ends all containers.
 final class HostShutdown {
     private static final System.Logger LOG = System.getLogger(HostShutdown.class.getName());
+    /// The directory that exists if the host was booted with systemd.
     private static final Path SYSTEMD = Path.of("/run/systemd/system");
     private static final long SYSTEMCTL_TIMEOUT_SECONDS = 2;
 
     private HostShutdown() {}
 
-    /// @param run the daemon's own directory, where a machine's first process writes that it shuts down
+    /// Returns whether systemd, or the init process of a local machine, is shutting the host down.
+    ///
+    /// @param run the daemon's exec root, where a machine's init process creates `host-stopping`
     static boolean isUnderWay(Path run) {
         return Files.exists(run.resolve("host-stopping")) || (Files.isDirectory(SYSTEMD) && isSystemdStopping());
     }

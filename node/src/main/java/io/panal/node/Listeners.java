@@ -16,7 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/// Opens the API's sockets.
+/// Opens the Unix, TCP and systemd-activated sockets of the Engine API.
 ///
 /// @param tls the TLS settings for the TCP sockets
 record Listeners(HttpServer server, DaemonOptions.Sockets sockets, Optional<Tls> tls) {
@@ -30,7 +30,7 @@ record Listeners(HttpServer server, DaemonOptions.Sockets sockets, Optional<Tls>
         new Listeners(server, sockets, tls).open();
     }
 
-    /// The first unix socket.
+    /// Returns the path of the first configured `unix://` socket, if any.
     static Optional<Path> firstUnixSocket(DaemonOptions.Sockets sockets) {
         return sockets.hosts().stream()
                 .filter(host -> host.startsWith(UNIX))
@@ -38,8 +38,8 @@ record Listeners(HttpServer server, DaemonOptions.Sockets sockets, Optional<Tls>
                 .map(host -> Path.of(host.substring(UNIX.length())));
     }
 
-    /// Checks that this process answers a request, on its first unix socket, because it has no client certificate
-    /// for the others.
+    /// Returns whether this daemon responds to a ping on the first Unix socket, or true without such a socket. The
+    /// daemon has no client certificate for testing the other sockets.
     static boolean isResponding(DaemonOptions.Sockets sockets) {
         Optional<Path> socket = firstUnixSocket(sockets);
         if (socket.isEmpty()) {
@@ -66,7 +66,9 @@ record Listeners(HttpServer server, DaemonOptions.Sockets sockets, Optional<Tls>
         }
     }
 
-    /// Opens all sockets that systemd passed, or one by its descriptor, like dockerd.
+    /// Listens on the sockets from systemd's socket activation, like dockerd.
+    ///
+    /// @param selector a file descriptor number; empty or `*` for all sockets
     private void listenOnInheritedSockets(String selector) throws IOException {
         List<SystemdSockets.InheritedSocket> sockets = SystemdSockets.of(System.getenv()).stream()
                 .filter(socket -> selector.isEmpty() || selector.equals("*") || selector.equals("" + socket.descriptor()))

@@ -5,26 +5,29 @@ import io.panal.kernel.system.LastingThreads;
 import io.panal.kernel.system.LibcMemory;
 import java.time.Duration;
 
-/// Returns unused memory to the system when the daemon becomes idle after work, and limits garbage while it works.
+/// Returns unused memory to the operating system when the daemon becomes idle, and limits garbage while the daemon
+/// is busy. The allocation rate distinguishes the two states.
 ///
-/// The virtual machine collects garbage only when it needs room, and an idle daemon never needs any: memory of the
-/// last work, in the heap and in the C library, would stay resident for days. The amount of allocation shows whether
-/// the daemon works. A busy daemon would collect garbage only at the heap's limit: a leader once had 1 GB of garbage
-/// beside 80 MB in use, and the collection took so long that it lost the leadership.
+/// The JVM collects garbage only when short of space, so an idle daemon would keep the heap and C library memory
+/// of past work resident for days.
+///
+/// A busy daemon would collect only at the heap limit. A leader once had 1 GB of garbage beside 80 MB of live
+/// data, and lost leadership during the long collection.
 final class MemoryRelease {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
-    /// Allocating more than this between two checks counts as work; heartbeats allocate a tenth of it.
+    /// The allocation between two checks above which the daemon counts as busy. Heartbeats alone allocate a tenth
+    /// of this amount.
     private static final long BUSY_THRESHOLD_BYTES = 1 << 20;
 
-    /// Garbage is collected when the heap exceeds twice the result of the last full collection by this much.
+    /// The margin by which the heap may exceed twice the live size before a full collection is forced.
     private static final long GARBAGE_BYTES = 64 << 20;
 
     private boolean wasWorking = true;
     private long heapBytesAtLastCheck = usedHeapBytes();
-    /// Bytes left by the last full collection.
+    /// The heap usage in bytes after the last full garbage collection.
     private long liveBytes = heapBytesAtLastCheck;
 
-    /// Checks repeatedly until the process ends.
+    /// Starts the background thread that checks the heap every five seconds until the process exits.
     static void start() {
         Thread _ = LastingThreads.virtual("memory-release").start(() -> {
             Interrupts.runOrReturn(() -> new MemoryRelease().run());
@@ -47,13 +50,15 @@ final class MemoryRelease {
         }
     }
 
-    /// Whether a small collection has left more than there was before; heartbeats alone cause one every few
-    /// minutes.
+    /// Returns whether the heap has grown enough since the last check for the daemon to count as busy.
+    ///
+    /// After a minor collection, which heartbeats alone cause every few minutes, the baseline is the size after
+    /// the last full collection.
     private boolean isWorking(long heapBytes) {
         return heapBytes - (heapBytes < heapBytesAtLastCheck ? liveBytes : heapBytesAtLastCheck) > BUSY_THRESHOLD_BYTES;
     }
 
-    /// Bytes of the heap in use, including garbage.
+    /// Returns the current heap usage in bytes, including garbage.
     private static long usedHeapBytes() {
         return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
     }

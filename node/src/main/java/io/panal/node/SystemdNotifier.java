@@ -15,21 +15,24 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
-/// Notifies systemd of this service's state: starting, ready, reloading, stopping, alive (`Type=notify` and
+/// Notifies systemd of the service's state: starting, ready, reloading, stopping and alive (`Type=notify` and
 /// `notify-reload`).
 ///
 /// Source: sd_notify(3), sd_watchdog_enabled(3).
 ///
-/// @param socket a path, or `@` and an abstract name; empty if systemd wants no notices
-/// @param watchdog longest time between two signs of life; empty if systemd wants none
+/// @param socket the notification socket, a path or `@` and an abstract name; empty if notifications are disabled
+/// @param watchdog the maximum time between two watchdog pings; empty if the watchdog is disabled
 record SystemdNotifier(Optional<String> socket, Optional<Duration> watchdog) {
     private static final System.Logger LOG = System.getLogger(SystemdNotifier.class.getName());
-    /// The same time as `TimeoutStartSec` of the package's unit.
+    /// The extension of systemd's start timeout after each sign of progress. Equals `TimeoutStartSec` in the
+    /// package's unit.
     private static final Duration STALL_TIMEOUT = Duration.ofMinutes(3);
 
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
 
-    /// @param environment the variables, as returned by [System#getenv]
+    /// Creates a notifier from `NOTIFY_SOCKET`, `WATCHDOG_USEC` and `WATCHDOG_PID`.
+    ///
+    /// @param environment the environment variables, as returned by [System#getenv]
     static SystemdNotifier of(Map<String, String> environment) {
         String micros = environment.getOrDefault("WATCHDOG_USEC", "");
         String process = environment.getOrDefault("WATCHDOG_PID", "");
@@ -43,12 +46,12 @@ record SystemdNotifier(Optional<String> socket, Optional<Duration> watchdog) {
                         .map(text -> Duration.ofNanos(1000 * Long.parseLong(text))));
     }
 
-    /// The start of the daemon, which systemd lets go on as long as the daemon or one of its children works.
+    /// Extends systemd's start timeout as long as the starting daemon or a child process shows activity.
     final class StartupProgress {
         private final Thread thread = Thread.ofVirtual().name("start-watch").unstarted(this::extendTimeoutWhileActive);
         private volatile String currentDependency = "its directories";
 
-        /// Says what the daemon waits for now, as `systemctl status` shows it.
+        /// Sets the status line of `systemctl status` to the dependency for which the startup is waiting.
         void reportWaitingFor(String dependency) {
             currentDependency = dependency;
             send("STATUS=starting: waits for " + dependency);
@@ -76,7 +79,7 @@ record SystemdNotifier(Optional<String> socket, Optional<Duration> watchdog) {
                     .toList();
         }
 
-        /// Call this before [SystemdNotifier#notifyReady].
+        /// Stops extending the start timeout. Must be called before [SystemdNotifier#notifyReady].
         void end() {
             thread.interrupt();
         }
@@ -92,7 +95,7 @@ record SystemdNotifier(Optional<String> socket, Optional<Duration> watchdog) {
         send("READY=1\nSTATUS=serves the Engine API");
     }
 
-    /// Call [#notifyReady] when the reload has ended.
+    /// Notifies systemd that a configuration reload has begun. The caller must call [#notifyReady] afterwards.
     void notifyReloading() {
         // Java's nanoseconds come from CLOCK_MONOTONIC, which systemd uses too.
         send("RELOADING=1\nMONOTONIC_USEC=" + System.nanoTime() / 1000);
@@ -102,12 +105,13 @@ record SystemdNotifier(Optional<String> socket, Optional<Duration> watchdog) {
         send("STOPPING=1");
     }
 
-    /// Lets the stop take this long, and a minute more, whatever the unit's `TimeoutStopSec` is.
+    /// Extends systemd's stop timeout to the containers' stop time plus a minute, regardless of `TimeoutStopSec`.
     void extendStopTimeout(Duration containerStopTime) {
         send("EXTEND_TIMEOUT_USEC=" + containerStopTime.plusMinutes(1).toMillis() * 1000);
     }
 
-    /// Sends signs of life as long as the daemon works; systemd restarts it when they stop.
+    /// Starts sending watchdog pings for as long as the liveness check succeeds. systemd restarts the daemon when
+    /// the pings stop.
     void startWatchdog(BooleanSupplier isAlive) {
         watchdog.ifPresent(within -> LastingThreads.virtual("watchdog").start(() -> {
             try {

@@ -1,6 +1,8 @@
-/// The daemon of a node: reads its settings, creates all parts and connects them. Start at [Daemon].
+/// Implements the node's daemon, which reads the configuration, then creates and wires all components. Start at
+/// [Daemon].
 ///
-/// **Invariant:** it decides nothing about the cluster; it does what core asks.
+/// **Invariant:** the daemon makes no decisions about the cluster, and only executes the effects that `core`
+/// returns.
 @NullMarked
 package io.panal.node;
 

@@ -13,6 +13,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/// Verifies that the daemon restricts the permissions of its directories, but never of a shared directory such as
+/// `/tmp`.
 class DaemonDirectoriesTest {
     @TempDir
     Path folder;

@@ -4,14 +4,16 @@ import io.panal.cli.CommandWarmUp;
 import io.panal.cli.machine.MachineRehearsal;
 import java.io.IOException;
 
-/// Runs commands once after a build, so that the class cache contains their classes.
+/// Runs CLI commands once after a build, as the training run for the JVM's class cache.
 ///
-/// Each start loads all classes of a cache, so the docker commands have their own, without the classes for
+/// Each start loads all classes of a cache, so the docker commands have a separate cache without the classes for
 /// machines.
 public final class CommandRehearsal {
     private CommandRehearsal() {}
 
-    /// @param args `machine` to include the commands for machines, TLS and compose files
+    /// Runs the commands whose classes the cache should contain.
+    ///
+    /// @param args the argument `machine` to include the commands for machines, TLS and compose files
     public static void main(String[] args) throws IOException {
         CommandWarmUp.run(Main.commands());
         if (args.length > 0) {

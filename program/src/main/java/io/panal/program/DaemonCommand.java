@@ -15,9 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// `panal daemon`: runs this node until a signal ends it.
+/// Implements `panal daemon`, which runs this node until a signal stops the process.
 final class DaemonCommand implements Subcommand.Action {
-    /// The flags of all keys, as text, so that other commands do not load the keys' classes.
+    /// The help text that declares a flag for each configuration key. Kept as text, so that other commands do not
+    /// load the configuration's classes.
     static final String OPTIONS = """
             --add-runtime map   Programs for docker run --runtime beside runc: NAME=PATH, or NAME=SHIM as containerd calls it
             --allow-direct-routing   Not supported: a container's own address is for this host; publish its port

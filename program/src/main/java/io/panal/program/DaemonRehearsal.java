@@ -6,23 +6,26 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Runs a daemon for a minute after a build, so that the class cache contains its classes.
+/// Exercises a daemon for a minute after a build, as the training run for the JVM's class cache.
 ///
-/// Each start loads all classes of a cache into memory, so workers have their own, without the managers' classes.
-/// The daemon is a separate process that records its classes. This program uses it like a client, in a network
-/// namespace without other programs.
+/// Each start loads all classes of a cache into memory, so workers have a separate cache without the managers'
+/// classes. The daemon is a separate process that records the loaded classes. This program acts as the daemon's
+/// client, in an otherwise empty network namespace.
 public final class DaemonRehearsal {
     private static final String CACHE_OUTPUT_OPTION = "-XX:AOTCacheOutput=";
     private static final String MANAGER_ADDRESS = "10.254.254.1";
     private static final String WORKER_ADDRESS = "10.254.254.2";
     private static final String VETH_NAME = "rehearsal";
-    /// Nobody listens on this address, so the image is not found and the task is rejected.
+    /// An image in a registry that does not exist, so that the pull fails and the task is rejected.
     private static final String UNREACHABLE_IMAGE = "127.0.0.1:1/none";
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private DaemonRehearsal() {}
 
-    /// @param args `manager` or `worker`, then the command that runs `panal` and records its classes
+    /// Performs the training run for a manager or a worker.
+    ///
+    /// @param args the role, `manager` or `worker`, followed by the command that runs `panal` and records the
+    ///     classes
     public static void main(String[] args) throws IOException, InterruptedException {
         List<String> program = List.of(args).subList(1, args.length);
         runOrFail("ip", "link", "set", "lo", "up");
@@ -52,7 +55,8 @@ public final class DaemonRehearsal {
         }
     }
 
-    /// A worker gets its orders from a manager, which is another process in another network.
+    /// Exercises a worker's daemon. The orders come from a manager that runs as another process, in another
+    /// network namespace.
     private static void rehearseWorker(List<String> program) throws IOException, InterruptedException {
         List<String> other = new ArrayList<>(List.of("unshare", "--net", "--"));
         program.stream().filter(word -> !word.startsWith(CACHE_OUTPUT_OPTION)).forEach(other::add);
@@ -87,7 +91,7 @@ public final class DaemonRehearsal {
         }
     }
 
-    /// Creates two network namespaces connected by a veth pair.
+    /// Connects this network namespace to the namespace of the manager's process, with a veth pair.
     private static void connect(String managerPid) throws IOException, InterruptedException {
         runOrFail("ip", "link", "add", VETH_NAME, "type", "veth", "peer", "name", VETH_NAME, "netns", managerPid);
         runOrFail("ip", "address", "add", WORKER_ADDRESS + "/24", "dev", VETH_NAME);

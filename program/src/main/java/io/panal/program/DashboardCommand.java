@@ -8,7 +8,8 @@ import io.panal.client.session.CommandFailure;
 import io.panal.program.web.DashboardProgram;
 import java.io.IOException;
 
-/// `panal dashboard`: shows a cluster in the browser. Its classes are loaded only when it runs.
+/// Declares `panal dashboard`, which shows a cluster in the browser. The dashboard's classes are loaded only when
+/// the command runs.
 final class DashboardCommand implements Subcommand.Action {
     private static final String OPTIONS = """
             -H, --host list      A manager's engine, of Panal or Docker; repeat it to name several, of which any may respond (default the engine of other commands)
@@ -34,7 +35,8 @@ final class DashboardCommand implements Subcommand.Action {
                 new DashboardCommand());
     }
 
-    /// Do not use a method reference here: every command would load this class.
+    /// Starts the dashboard. Do not replace this method by a method reference, or every command would load the
+    /// dashboard's class.
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         return DashboardProgram.run(arguments, session);

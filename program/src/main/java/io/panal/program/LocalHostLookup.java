@@ -14,14 +14,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
-/// Limits how long Java's management beans wait for the address of this host, and keeps all lookups off the
-/// carriers of virtual threads.
+/// A DNS resolver provider that puts a timeout on the local host lookup of Java's management beans, and keeps all
+/// lookups off the carriers of virtual threads.
 ///
-/// Ratis 3.3.0 asks the beans for the text in its lock file, and they go on if the lookup fails. On a host that is
-/// not in its own `/etc/hosts`, each silent name server would delay a manager's start by ten seconds.
+/// Ratis 3.3.0 gets the text for a lock file from the beans, which tolerate a failed lookup. On a host that is
+/// missing from `/etc/hosts`, each unresponsive name server would delay a manager's start by ten seconds.
 ///
-/// Java uses only the first provider on the class path, and dnsjava has one too. So this one is in the first jar
-/// (`findings/dnsjava-hides-other-resolver-providers.sh`).
+/// Java uses only the first provider on the class path, and dnsjava has a provider too. This class is therefore in
+/// the first jar (`findings/dnsjava-hides-other-resolver-providers.sh`).
 public final class LocalHostLookup extends InetAddressResolverProvider {
     private static final Duration TIMEOUT = Duration.ofMillis(300);
 
@@ -35,12 +35,15 @@ public final class LocalHostLookup extends InetAddressResolverProvider {
         return new Resolver(configuration.builtinResolver());
     }
 
-    /// The name alone does not tell, because a user may give it too, as that of a registry.
+    /// Returns whether Java's management beans are on the call stack. The hostname alone is no criterion, because
+    /// a user may use the same name, for example for a registry.
     private static boolean isCalledByManagementBeans() {
         return StackWalker.getInstance()
                 .walk(frames -> frames.anyMatch(frame -> frame.getClassName().startsWith("sun.management.")));
     }
 
+    /// Wraps the JDK's resolver, and moves the lookups of management beans and of virtual threads to platform
+    /// threads.
     private record Resolver(InetAddressResolver system) implements InetAddressResolver {
         @Override
         public Stream<InetAddress> lookupByName(String host, LookupPolicy policy) throws UnknownHostException {
@@ -61,8 +64,8 @@ public final class LocalHostLookup extends InetAddressResolverProvider {
             }
         }
 
-        /// Resolves a name without holding a carrier. Otherwise one lookup for each CPU at a silent name server
-        /// would stop all virtual threads, and with them the daemon's start.
+        /// Resolves a name without blocking a carrier thread. Otherwise, with an unresponsive name server, one
+        /// lookup for each CPU would stall all virtual threads, and thereby the daemon's start.
         private Stream<InetAddress> lookUpOnPlatformThread(String host, LookupPolicy policy)
                 throws UnknownHostException {
             try {

@@ -7,10 +7,11 @@ import io.panal.program.lab.LabCommand;
 import io.panal.program.selftest.SelfTestCommand;
 import java.util.List;
 
-/// The program `panal`.
+/// The entry point of the program `panal`.
 public final class Main {
     private Main() {}
 
+    /// Runs one command, and exits with the command's status.
     public static void main(String[] args) {
         int exitCode = new Cli(commands()).run(args);
         if (args.length > 0 && args[0].equals("daemon")) {
@@ -20,7 +21,7 @@ public final class Main {
         Runtime.getRuntime().halt(exitCode);
     }
 
-    /// Commands that exist only in this program.
+    /// Returns the commands that the full program adds to the client, such as `daemon` and `machine`.
     static List<Subcommand> commands() {
         return List.of(
                 MachineCommand.command(),

@@ -8,7 +8,8 @@ import io.panal.client.session.CommandFailure;
 import io.panal.program.web.PlayProgram;
 import java.io.IOException;
 
-/// `panal play`: the playground. Its classes are loaded only when it runs.
+/// Declares `panal play`, which starts the playground in the browser. The playground's classes are loaded only
+/// when the command runs.
 final class PlayCommand implements Subcommand.Action {
     private static final String OPTIONS = """
             --cpus string        Cores that all machines of a session may use together (default all)

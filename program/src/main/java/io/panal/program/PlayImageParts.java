@@ -10,13 +10,15 @@ import java.util.function.Consumer;
 
 /// Builds the parts of the playground's image that come from Debian's packages, for `setup/image.sh`.
 public final class PlayImageParts {
-    /// What the lab and the lessons pull.
+    /// The images that the lab and the lessons pull, which are bundled for offline use.
     private static final List<String> BUNDLED_IMAGES = List.of("busybox", "debian", "nginx", "postgres", "registry");
 
     private PlayImageParts() {}
 
-    /// @param args a file, the cache's directory, and the system's packages. The file gets the directory of each
-    ///     image as a line, the system's first
+    /// Builds the system image and the bundled images, and writes each image's directory as a line to a file, the
+    /// system's first.
+    ///
+    /// @param args the output file, the cache directory, and the system's packages
     public static void main(String[] args) {
         Consumer<String> progress = step -> System.err.println("panal image: " + step);
         try {

@@ -21,10 +21,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/// A daemon in its own process and directory, used through docker's commands.
+/// A temporary daemon for a class cache training run, with a separate process and directory, driven through docker
+/// commands.
 final class RehearsedDaemon implements AutoCloseable {
     private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
-    /// The daemon writes its class cache when it ends.
+    /// The longest wait for the daemon to exit, which includes writing the class cache.
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
@@ -37,7 +38,7 @@ final class RehearsedDaemon implements AutoCloseable {
         this.process = process;
     }
 
-    /// Starts the daemon, and returns before it answers.
+    /// Launches a daemon in a temporary directory, without waiting for the socket.
     ///
     /// @param program the command that runs `panal`
     static RehearsedDaemon start(List<String> program) throws IOException {
@@ -66,7 +67,7 @@ final class RehearsedDaemon implements AutoCloseable {
         return directory.resolve("run").resolve("docker.sock");
     }
 
-    /// Begins its end, in which it writes its cache. [#close] waits for that.
+    /// Sends SIGTERM, on which the daemon writes the class cache and exits. [#close] waits for the exit.
     void stop() {
         if (!isStopping) {
             isStopping = true;
@@ -78,7 +79,7 @@ final class RehearsedDaemon implements AutoCloseable {
         return process.pid();
     }
 
-    /// Runs a docker command on this daemon and returns its output; failures do not matter here.
+    /// Runs a docker command against this daemon and returns the output. Failures are ignored.
     String runCommand(String... words) {
         var bytes = new ByteArrayOutputStream();
         var print = new PrintStream(bytes, true, StandardCharsets.UTF_8);
@@ -90,9 +91,9 @@ final class RehearsedDaemon implements AutoCloseable {
         return bytes.toString(StandardCharsets.UTF_8);
     }
 
-    /// Checks a condition repeatedly.
+    /// Polls until a condition is true.
     ///
-    /// @return false if it did not become true in time
+    /// @return false on timeout
     static boolean pollUntil(Duration timeout, BooleanSupplier condition) {
         Deadline deadline = Deadline.after(timeout);
         boolean holds = condition.getAsBoolean();
@@ -103,7 +104,8 @@ final class RehearsedDaemon implements AutoCloseable {
         return holds;
     }
 
-    /// The daemon would restart containerd, so end the daemon first.
+    /// Stops the daemon and containerd, and deletes the directory. The daemon is stopped first, because the daemon
+    /// would restart containerd.
     @Override
     public void close() throws IOException {
         stop();

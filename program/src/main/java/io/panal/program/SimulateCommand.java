@@ -8,7 +8,7 @@ import io.panal.client.session.CommandFailure;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// `panal simulate`: simulates whole swarms with faults in one process.
+/// Implements `panal simulate`, which simulates whole swarms with injected faults in one process.
 final class SimulateCommand implements Subcommand.Action {
     private static final String OPTIONS = """
             --roles   Promote and demote nodes under faults, instead of changing services

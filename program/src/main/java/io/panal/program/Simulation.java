@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.LongStream;
 
-/// Simulates swarms on all processors, each with the faults of its seed.
+/// Runs simulated swarms in parallel on all CPUs. A seed determines the faults of each swarm.
 final class Simulation {
     private static final int SEEDS_PER_PROGRESS_UPDATE = 10;
 
@@ -25,7 +25,9 @@ final class Simulation {
         this.steps = steps;
     }
 
-    /// @return the exit code: 1 if a rule was broken
+    /// Simulates one swarm for each seed from `first` to `last`, inclusive, and prints the failures and a summary.
+    ///
+    /// @return the exit code: 1 if an invariant was violated
     int run(long first, long last) {
         Duration begin = session.monotonicTime();
         // This runs if the user stops the simulation; a complete run ends without it.
@@ -48,9 +50,9 @@ final class Simulation {
         session.out().flush();
     }
 
-    /// Prints the history of one swarm, to find the cause of a failure.
+    /// Simulates one seed and prints every event, to find the cause of a failure.
     ///
-    /// @return the exit code: 1 if a rule was broken
+    /// @return the exit code: 1 if an invariant was violated
     int printHistory(long seed) {
         try {
             simulate(seed).forEach(session.out()::println);

@@ -1,6 +1,6 @@
-/// The program `panal`, which joins the command line, the daemon, the machines and the lab.
+/// Assembles the program `panal` from the command line, the daemon, the machines and the lab.
 ///
-/// **Invariant:** connects other modules and decides nothing.
+/// **Invariant:** this package connects other modules and makes no decisions.
 @NullMarked
 package io.panal.program;
 

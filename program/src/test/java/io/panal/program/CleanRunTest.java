@@ -15,7 +15,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// `./test` runs tests by `setup/clean-run`. Here a shell takes their place, and makes what a machine consists of.
+/// Tests that `setup/clean-run`, the wrapper with which `./test` runs tests, removes all leftovers of a run. A
+/// shell script replaces the tests, and creates the resources of a local machine.
 class CleanRunTest {
     private static final String FAKE_TESTS_SCRIPT = """
             set -e
@@ -39,7 +40,9 @@ class CleanRunTest {
 
     private static Run other;
 
-    /// @param files what the run has made, as far as paths show it
+    /// A running `setup/clean-run` process and the resources created inside the run.
+    ///
+    /// @param files the resources of the run that are visible as paths
     private record Run(Process process, String hex, String keeper, List<Path> files) {
         static Run start(String hex) throws IOException {
             Process process = new ProcessBuilder("setsid", "../setup/clean-run", "sh", "-c", FAKE_TESTS_SCRIPT, "sh", hex)

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/// Tests that the flags of `panal daemon` match the keys of `daemon.json`.
 class DaemonCommandTest {
     @Test
     void eachDaemonJsonKeyHasAFlag() {

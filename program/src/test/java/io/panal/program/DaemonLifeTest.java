@@ -12,9 +12,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Starts and controls the daemon as systemd and administrators do.
+/// Tests the daemon's lifecycle by starting and controlling a real daemon as systemd and administrators do.
 class DaemonLifeTest {
-    /// Records the services' notifications, one on each line.
+    /// A Python script that acts as systemd's notify socket, and prints each notification on a line.
     private static final String FAKE_SYSTEMD = """
             import socket, sys
             s = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
@@ -23,7 +23,7 @@ class DaemonLifeTest {
                 print(s.recv(4096).decode().replace("\\n", " "), flush=True)
             """;
 
-    /// Opens a socket and becomes the daemon, as systemd does with a socket unit.
+    /// A Python script that opens a socket and then execs the daemon, like systemd's socket activation.
     private static final String SOCKET_UNIT = """
             import os, socket, sys
             s = socket.socket(socket.AF_UNIX)
@@ -35,7 +35,7 @@ class DaemonLifeTest {
             os.execvp(sys.argv[2], sys.argv[2:])
             """;
 
-    /// It asks for four minutes, and needs none.
+    /// The create request of a container that declares a stop timeout of four minutes, but stops immediately.
     private static final String SLOW_TO_STOP = """
             {"Image": "empty", "Cmd": ["/busybox", "sleep", "60"], "StopTimeout": 240, "StopSignal": "KILL",
              "HostConfig": {"NetworkMode": "none", "Binds": ["/bin/busybox:/busybox:ro"]}}
@@ -58,7 +58,8 @@ class DaemonLifeTest {
                 .isTrue();
     }
 
-    /// With this personality, uname(2) reports Linux 2.6.
+    /// Verifies that the daemon exits on a kernel older than 5.10. With the personality that `setarch` sets,
+    /// uname(2) reports Linux 2.6.
     @Test
     void theDaemonRejectsAKernelThatIsTooOld() throws Exception {
         try (var daemon = new DaemonProcess(testDirectory, Map.of(), List.of("setarch", "--uname-2.6"), List.of())) {
@@ -120,7 +121,8 @@ class DaemonLifeTest {
         }
     }
 
-    /// Works a little for longer than the daemon waits without progress, then becomes containerd.
+    /// A script that uses a little CPU for longer than the daemon's no-progress timeout, and then execs
+    /// containerd.
     private static final String SLOW_CONTAINERD = """
             #!/usr/bin/env python3
             import os, sys, time
@@ -174,7 +176,8 @@ class DaemonLifeTest {
         }
     }
 
-    /// The expected names are those of dockerd 28.5 on a swarm's manager.
+    /// Verifies that a manager exports exactly the metrics in `docs/reference/metrics.md`. The expected names
+    /// match dockerd 28.5 on a swarm manager.
     @Test
     void aManagersMetricsMatchTheReferencePage() throws Exception {
         try (var daemon = new DaemonProcess(testDirectory, Map.of(), List.of(), List.of("--metrics-addr", "127.0.0.1:9323"))) {
@@ -206,7 +209,7 @@ class DaemonLifeTest {
         }
     }
 
-    /// Gives the host an unknown name, and a name server that never answers.
+    /// A Python script that sets an unresolvable host name, and runs a DNS server that never responds.
     private static final String SILENT_NAME_SERVER = """
             import os, socket, subprocess, sys
             socket.sethostname("unlisted")
@@ -234,7 +237,7 @@ class DaemonLifeTest {
         }
     }
 
-    /// Prints the settings as a container sees them.
+    /// A shell script that prints the daemon's settings as seen from inside a container.
     private static final String PRINT_CONTAINER_SETTINGS = """
             mkdir -p "$2/root/bin" && cp "$(command -v busybox)" "$2/root/bin/busybox"
             tar -C "$2/root" -c . | docker import - box >/dev/null
@@ -284,7 +287,8 @@ class DaemonLifeTest {
         }
     }
 
-    /// Follows docs/reference/nodes.md.
+    /// Verifies that a swarm can be restored from a copy of a manager's `swarm` directory, as
+    /// docs/reference/nodes.md describes.
     @Test
     void aSwarmIsRestoredFromAManagersBackup() throws Exception {
         Path first = Files.createDirectory(testDirectory.resolve("first"));

@@ -26,15 +26,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/// A daemon of the built program, with its own process, directory and network. Its mounts end with it.
+/// Runs the built daemon for a test, in a separate process, directory, network namespace and mount namespace. The
+/// daemon's mounts disappear when the daemon exits.
 public final class DaemonProcess implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
-    /// The shell is replaced by the daemon, so that signals reach it, even those that the tests' caller ignores.
+    /// A shell script that brings up the loopback interface and execs the daemon, so that signals reach the
+    /// daemon, even signals that the test runner ignores.
     private static final String LAUNCH_SCRIPT = "ip link set lo up; exec env --default-signal=HUP,INT,TERM \"$@\"";
 
-    /// Removes the control group of each bundle in `$0`, in either version, once its processes have ended.
-    /// `setup/clean-run` finds only those of living processes, such as a paused container's.
+    /// A shell script that removes the cgroup (v1 or v2) of each bundle in `$0`, once the cgroup's processes have
+    /// exited. `setup/clean-run` finds only the cgroups of live processes, such as a paused container's cgroup.
     private static final String REMOVE_CGROUPS = """
             for bundle in "$0"/io.containerd.runtime.v2.task/*/*; do
                 for group in /sys/fs/cgroup/{.,*}/panal/"${bundle##*/}"; do
@@ -46,11 +48,13 @@ public final class DaemonProcess implements AutoCloseable {
     private final Path directory;
     private final Process process;
 
-    /// The exec-root as the daemon names it; a test may have mounted `place/run` elsewhere.
+    /// The exec-root path as the daemon sees the path; a test may have mounted the `run` subdirectory elsewhere.
     private final String execRoot;
 
-    /// @param commandPrefix words before the daemon's command
-    /// @param options of the daemon
+    /// Starts a daemon whose data root, exec root and log are in `directory`, without waiting for readiness.
+    ///
+    /// @param commandPrefix the wrapper command that precedes the daemon's command
+    /// @param options the daemon's additional flags
     public DaemonProcess(Path directory, Map<String, String> environment, List<String> commandPrefix, List<String> options)
             throws IOException {
         this.directory = directory;
@@ -91,7 +95,7 @@ public final class DaemonProcess implements AutoCloseable {
         return directory.resolve("run").resolve("docker.sock");
     }
 
-    /// The output of a docker command on this daemon.
+    /// Runs a Docker command with Panal's CLI against the socket, and returns stdout and stderr combined.
     String runCli(Path socket, String... words) {
         var bytes = new ByteArrayOutputStream();
         var print = new PrintStream(bytes, true, StandardCharsets.UTF_8);
@@ -103,7 +107,7 @@ public final class DaemonProcess implements AutoCloseable {
         return bytes.toString(StandardCharsets.UTF_8);
     }
 
-    /// What the docker client prints.
+    /// Runs the stock Docker client against this daemon, and returns stdout and stderr combined.
     String docker(String... words) {
         var client = new ProcessBuilder("docker", "-H", "unix://" + socket()).redirectErrorStream(true);
         client.command().addAll(List.of(words));
@@ -114,12 +118,12 @@ public final class DaemonProcess implements AutoCloseable {
         }
     }
 
-    /// An HTTP answer including its head, with plain line ends.
+    /// Sends a GET request to the daemon, and returns the raw response with headers and LF line endings.
     String get(String path) {
         return send("GET", path, "");
     }
 
-    /// As [#get], for any request.
+    /// Sends any HTTP request to the daemon, and returns the raw response in the same form as [#get].
     String send(String method, String path, String body) {
         try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket()))) {
             channel.write(
@@ -133,12 +137,12 @@ public final class DaemonProcess implements AutoCloseable {
         }
     }
 
-    /// Words before a command that shall run in the daemon's network.
+    /// Returns the command prefix that runs a command in the daemon's network namespace.
     public List<String> networkNamespacePrefix() {
         return List.of("nsenter", "--net=/proc/%d/ns/net".formatted(process.pid()));
     }
 
-    /// Words before a command that shall see the daemon's network and mounts.
+    /// Returns the command prefix that runs a command in the daemon's network and mount namespaces.
     List<String> hostNamespacesPrefix() {
         return List.of("nsenter", "--net", "--mount", "--target", Long.toString(process.pid()));
     }
@@ -150,14 +154,16 @@ public final class DaemonProcess implements AutoCloseable {
                 .waitFor();
     }
 
-    /// @return empty if it is still running
+    /// Waits up to three minutes for the daemon to exit.
+    ///
+    /// @return the exit code; empty if the daemon is still running
     Optional<Integer> awaitExitCode() throws InterruptedException {
         return process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                 ? Optional.of(process.exitValue())
                 : Optional.empty();
     }
 
-    /// Whether the condition becomes true in time.
+    /// Polls the condition for up to three minutes, and returns whether the condition became true.
     static boolean awaitCondition(BooleanSupplier condition) throws InterruptedException {
         Deadline deadline = Deadline.after(TIMEOUT);
         while (!condition.getAsBoolean() && !deadline.isOver()) {
@@ -166,7 +172,8 @@ public final class DaemonProcess implements AutoCloseable {
         return condition.getAsBoolean();
     }
 
-    /// As [#close], and also kills the containers that still run, with their shims and control groups.
+    /// Kills the daemon like [#close], then kills the remaining containers and shims, and removes the containers'
+    /// cgroups.
     public void closeWithContainers() throws IOException {
         close();
         String socket = directory.resolve("run/containerd").toString();
@@ -180,7 +187,7 @@ public final class DaemonProcess implements AutoCloseable {
         Interrupts.runOrReturn(removal::waitFor);
     }
 
-    /// Also ends its containerd, which would keep running.
+    /// Kills the daemon and the daemon's containerd, which would otherwise keep running.
     @Override
     public void close() throws IOException {
         kill(process.toHandle());
@@ -193,7 +200,7 @@ public final class DaemonProcess implements AutoCloseable {
         }
     }
 
-    /// Does not use `onExit`, which has waited for ever here.
+    /// Kills a process, and polls until the process has exited. Avoids `onExit`, which has been seen to hang here.
     private static void kill(ProcessHandle victim) {
         boolean _ = victim.destroyForcibly();
         Deadline deadline = Deadline.after(TIMEOUT);

@@ -10,7 +10,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A daemon starts after containerd's files were damaged.
+/// Tests the daemon's start and the repair after containerd's files were corrupted.
 class DamagedStoreTest {
     private static final String IMPORT = "docker import root.tar plain\n";
     private static final String PREPARE = """

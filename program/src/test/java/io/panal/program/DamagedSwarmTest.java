@@ -13,7 +13,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The daemon starts whatever its directory `swarm` contains, and says how to repair it.
+/// Tests that the daemon starts with any content in the `swarm` directory, and reports how to repair the
+/// directory.
 class DamagedSwarmTest {
     @TempDir
     private Path testDirectory;

@@ -10,7 +10,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Images and users may set every label that the daemon sets on its own containers; that makes none of them its own.
+/// Tests that labels cannot make a user's container pass for a daemon-managed container. Images and users may set
+/// every label that the daemon sets.
 class ForeignLabelsTest {
     private static final String CREATE = """
             mkdir -p root/bin victim && touch victim/marker && cp "$(command -v busybox)" root/bin/busybox

@@ -29,8 +29,8 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Each field of a container's creation and update that `docs/reference/api.md` calls "honoured" has an effect that
-/// the container or its host can see. The cases are in `honoured.txt`.
+/// Tests that each container create and update field that `docs/reference/api.md` calls "honoured" has a visible
+/// effect in the container or on the host. The cases are in `honoured.txt`.
 class HonouredFieldsTest {
     private static final String ON_HOST = "host: ";
     private static final String OUTPUT_SEPARATOR = "-- next --";
@@ -58,8 +58,11 @@ class HonouredFieldsTest {
     private static final Map<Row, String> OUTPUTS = new HashMap<>();
     private static final Map<Row, String> BASELINE_OUTPUTS = new HashMap<>();
 
+    /// A test case from `honoured.txt`: a JSON fragment of a request, a probe command, and a regex for the
+    /// expected output.
+    ///
     /// @param request the container's name, followed by `+WORD` for an update
-    /// @param lack finds in the output that the kernel cannot do it
+    /// @param lack a regex that matches the output if the kernel lacks the feature
     record Row(String request, String part, String command, String effect, Optional<String> lack) {
         String container() {
             return request.replaceFirst("\\+.*", "");
@@ -138,7 +141,7 @@ class HonouredFieldsTest {
         }
     }
 
-    /// @return the bodies of the answers
+    /// Creates and starts a container, and returns the bodies of both responses.
     private static String createAndStart(String name, String body) {
         String responses = daemon.send("POST", "/containers/create?name=" + name, body)
                 + daemon.send("POST", "/containers/%s/start".formatted(name), "");
@@ -155,7 +158,7 @@ class HonouredFieldsTest {
         }
     }
 
-    /// Runs the commands that belong inside a container, all in one process.
+    /// Runs all in-container commands of the rows in a single process, and returns the output for each row.
     private static Map<Row, String> runInContainer(String container, List<Row> all) throws IOException {
         List<Row> rows = all.stream().filter(Row::isInside).toList();
         Map<Row, String> outputByRow = new HashMap<>();
@@ -234,7 +237,7 @@ class HonouredFieldsTest {
                 .isEmpty();
     }
 
-    /// The paths of a request's fields as the page writes them, without the keys of maps.
+    /// Returns the paths of a request's fields in the notation of `api.md`, without map keys.
     private static Stream<String> fieldPaths(String path, JsonNode node) {
         Stream<String> below = node.isArray() || path.matches(".*(EndpointsConfig|PortBindings)")
                 ? node.valueStream().flatMap(element -> childFieldPaths(path, element))

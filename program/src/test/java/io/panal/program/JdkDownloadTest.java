@@ -18,9 +18,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The two commands on a host whose distribution has no JDK 25. A local server has the archive.
+/// Tests the JDK download of `setup/host.sh`, which the project's two commands use on a host whose distribution
+/// has no JDK 25. A local HTTP server serves the archive.
 class JdkDownloadTest {
-    /// Hides this host's JDKs, and what its apt offers.
+    /// A shell script that runs the JDK setup with this host's JDKs and apt packages hidden.
     private static final String WITHOUT_JDK = """
             mkdir -p /usr/lib/jvm /opt && mount --bind "$0/jvm" /usr/lib/jvm && mount -t tmpfs none /opt
             . ../setup/host.sh

@@ -31,14 +31,15 @@ import org.junit.jupiter.params.provider.FieldSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Each row of the table of labels, misspelt, with a wrong value and in each wrong place: by `docker` and by `panal`,
-/// on a real daemon. No command sets any label of the swarm, so those go through the API.
+/// Tests the validation of every `io.panal.*` label on a real daemon, through both `docker` and `panal`: misspelt,
+/// with an invalid value, and on each wrong kind of object. No command sets arbitrary swarm labels, so swarm
+/// labels are sent through the API.
 class LabelTableTest {
     private static final List<String> CLIENTS = List.of("docker", "panal");
     private static final String SERVICE = "image: busybox, deploy: {replicas: 0}";
     private static final String BACKUP = "io.panal.backup.to: offsite, io.panal.backup.schedule: '@daily'";
 
-    /// A compose file or a command, in which LABEL stands for one label.
+    /// A compose file or command that sets a label on a kind of object, with `LABEL` as the placeholder.
     private record LabelTemplate(LabelPlace place, String text) {}
 
     private static final List<LabelTemplate> TEMPLATES = List.of(

@@ -16,9 +16,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// How the launcher stores builds, tested with a fake Java, a fake Maven and jars that differ only in their content.
+/// Tests how the `panal` launcher script builds, stores and starts the program. Uses a fake Java, a fake Maven,
+/// and jars that differ only in content.
 class LauncherTest {
-    /// The fake Java creates no class caches. As a daemon it is a shell that waits for the end of its input.
+    /// A fake `java` script that creates no class caches. As a daemon, the script prints the arguments and waits
+    /// until stdin is closed.
     private static final String FAKE_JAVA = """
             #!/bin/sh
             case "$*" in *AOTCacheOutput* | *ArchiveClassesAtExit*) exit 1 ;; esac
@@ -26,7 +28,8 @@ class LauncherTest {
             read -r _
             """;
 
-    /// The fake Maven copies the only source into the jar. Like Debian's, it ends with a colour code.
+    /// A fake Maven script that copies the only source file into the jar. Like Debian's Maven, the script prints
+    /// an ANSI colour code on exit.
     private static final String FAKE_MAVEN = """
             #!/bin/sh
             trap 'printf "\\033[0m"' EXIT
@@ -218,12 +221,12 @@ class LauncherTest {
         assertThat(launch("daemon").errorReader().readLine()).contains("must be a size such as 512m or 4g");
     }
 
-    /// The arguments with which the launcher calls Java.
+    /// Returns the arguments with which the launcher has called the fake Java.
     private static String readJavaArguments(Process process) throws IOException {
         return process.inputReader().readLine();
     }
 
-    /// Contains a blank, because users' paths may.
+    /// Returns the root of the fake source tree. The path contains a space, as users' paths may.
     private Path sourceTree() {
         return testDirectory.resolve("a tree");
     }

@@ -8,6 +8,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/// Tests that a real daemon streams a long list response completely.
 class LongListTest {
     @TempDir
     private Path place;

@@ -19,7 +19,8 @@ import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A daemon with a small heap starts after one that has left many containers, large labels and damaged files.
+/// Tests that a daemon with a small heap starts on a data root with many containers, large labels and corrupt
+/// files.
 class ManyContainersTest {
     private static final int CONTAINER_COUNT = 2000;
     private static final Map<String, String> SMALL_HEAP = Map.of("JAVA_TOOL_OPTIONS", "-Xmx160m");
@@ -74,7 +75,8 @@ class ManyContainersTest {
         return daemon;
     }
 
-    /// Gives the containers that never ran the state of a stopped one; a new daemon has more work with those.
+    /// Copies a stopped container's state file to all containers that never ran, because stopped containers cost a
+    /// starting daemon more work.
     private void markAllStopped() throws IOException {
         Path containers = place.resolve("data/containers");
         String stopped = Files.readString(place.resolve("stopped.id")).strip();

@@ -10,6 +10,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/// Tests that other Unix users of the host cannot access the daemon's files or sockets.
 class OtherUsersTest {
     @TempDir
     private Path place;

@@ -16,14 +16,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// What a former release has written is read by this one.
+/// Tests that this release reads the data that previous releases have written.
 ///
-/// Each release leaves its data here with `setup/record-release.sh`, which shows what the data contains. If a test
+/// Each release's data is recorded with `setup/record-release.sh`, which shows the data's content. If a test
 /// fails, change the code: a release's data is never recorded again.
 class PreviousReleaseTest {
     private static final Path RESOURCES = Path.of("src", "test", "resources");
 
-    /// The manager's network begins with both ends of a cable, and the worker takes one.
+    /// Shell commands that create a veth pair in the manager's network namespace. The worker later takes over the
+    /// peer end.
     private static final String MANAGER_NETWORK_SETUP = "ip link add cable type veth peer name end && ip link set cable up"
             + " && ip address add 10.254.254.1/24 dev cable";
 
@@ -43,7 +44,8 @@ class PreviousReleaseTest {
         }
     }
 
-    /// A field that is unknown is skipped when it is read, so a renamed one would be lost without a failure.
+    /// Verifies that every field that a previous release stored still has the same name and type. Deserialization
+    /// skips unknown fields, so a renamed field would be lost silently.
     @ParameterizedTest(name = "of {0}")
     @MethodSource("releases")
     void everyStoredFieldKeepsItsNameAndType(String release) throws Exception {
@@ -52,7 +54,7 @@ class PreviousReleaseTest {
         assertThat(lost).isNotEmpty();
 
         lost.removeAll(StoredForms.all());
-        // It only said which worker may read the snapshots of release 0.1.0.
+        // This field only recorded which worker may read the snapshots of release 0.1.0.
         lost.removeIf(field -> field.contains("<Volume>.Backups.Disclosure"));
 
         assertThat(lost).as("written by %s, and no longer read", release).isEmpty();
@@ -72,7 +74,7 @@ class PreviousReleaseTest {
                     assertThat(runCli(manager, "service update --detach --no-resolve-image --label-add a=b web"))
                             .isEqualTo("web\n");
                 } finally {
-                    // As at a shutdown, it ends its containers.
+                    // Simulates a host shutdown, so that the worker stops all containers.
                     Files.createFile(place.resolve("worker/run/host-stopping"));
                     worker.signal("TERM");
                     var _ = worker.awaitExitCode();
@@ -117,7 +119,8 @@ class PreviousReleaseTest {
         assertThat(response.get()).as(daemon.readLog()).contains(part);
     }
 
-    /// Containers' records name the daemon's directories, so these are mounted where they were.
+    /// Starts a daemon on the data that a release recorded for the role. Container records contain the daemon's
+    /// paths, so the data is mounted at the original location.
     private DaemonProcess start(String release, String role, String network) throws Exception {
         extract(release, place, role);
         String script = "%s && mount --bind %s /mnt && exec \"$@\"".formatted(network, place.resolve(role));
@@ -128,7 +131,7 @@ class PreviousReleaseTest {
                 List.of("--data-root", "/mnt/data", "--exec-root", "/mnt/run"));
     }
 
-    /// Creates the data root of a manager in `place/data`.
+    /// Extracts the swarm state of a release's manager into the data root `place/data`.
     static void unpack(String release, Path place) throws IOException, InterruptedException {
         extract(release, place, "--strip-components=1", "manager/data/swarm");
     }

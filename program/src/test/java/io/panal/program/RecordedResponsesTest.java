@@ -19,13 +19,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The docker client gets the answers that it got from Docker 28.5, but for `bench/compare/explained.txt`.
+/// Tests that the Docker client gets the responses that were recorded from Docker 28.5, except for the differences
+/// in `bench/compare/explained.txt`.
 ///
-/// `-Dpanal.compare=all` runs all recorded files of commands, and `-Dpanal.compare=run,swarm` the named ones.
+/// `-Dpanal.compare=all` runs all recorded command files, and `-Dpanal.compare=run,swarm` runs the named files.
 @ParameterizedClass(name = "on {0}")
 @ValueSource(strings = {"runc", "crun"})
 class RecordedResponsesTest {
-    /// The files with the most commands for their time.
+    /// The command files that run by default, chosen for the most commands per running time.
     private static final String DEFAULT_FILES = "list,inspect,exec,events,logs,copy,system,images,life";
 
     private static final Path BENCH = Path.of("..", "bench").toAbsolutePath();

@@ -19,11 +19,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Each option has the same effect on `docker run` and on a service: inside the container, in its events, and in what
-/// remains after its removal.
+/// Tests that each option has the same effect with `docker run` as with a service: inside the container, in the
+/// events, and in the resources left after removal.
 class RunAndServiceTest {
-    /// Options of `docker run` | those of a service, if they differ | image | what the container must report.
-    /// `@` stands for the container's name, so that both have their own volumes.
+    /// The table of accepted options. The columns are: options of `docker run`, options of a service if different,
+    /// image, and the container's expected output. `@` stands for the container's name, so that the two containers
+    /// have separate volumes.
     private static final String OPTIONS = """
             | | plain | cwd /
             | | stores | wrote /data
@@ -53,7 +54,8 @@ class RunAndServiceTest {
             --log-driver json-file --log-opt max-size=1m | | plain | max-size:1m
             """;
 
-    /// Options of `docker run` | those of a service, if they differ | the error of both.
+    /// The table of rejected options. The columns are: options of `docker run`, options of a service if different,
+    /// and the error expected from both.
     private static final String INVALID_OPTIONS = """
             --memory 5m | --limit-memory 5m | Minimum memory limit allowed is 6MB
             --cpus 4096 | --limit-cpu 4096 | range of CPUs is from 0.01
@@ -147,6 +149,7 @@ class RunAndServiceTest {
         return rows(OPTIONS);
     }
 
+    /// Returns the rows of the table of rejected options, as a JUnit method source.
     static Stream<List<String>> invalidOptions() {
         return rows(INVALID_OPTIONS);
     }
@@ -155,7 +158,9 @@ class RunAndServiceTest {
         return SERVICE + (row.get(1).isEmpty() ? row.get(0) : row.get(1));
     }
 
-    /// Creates a container, lets it report, removes it, and returns all that was seen without names and ids.
+    /// Creates a container, waits for the probe's output, and removes the container.
+    ///
+    /// @return the observed logs, mounts, volumes and events, with names and IDs masked
     private static String observeLifecycle(String name, String create, String remove) throws InterruptedException {
         String since = run("date +%s.%N; " + create.replace("@", name) + " >/dev/null 2>&1");
         String id = await(() -> daemon.docker("ps", "-q", "--no-trunc"), "\n").strip();

@@ -14,12 +14,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests a daemon that starts after a power cut, while its file server and its name server are still silent.
+/// Tests a daemon that starts after a power failure, while the file server and the DNS server are still
+/// unresponsive.
 ///
-/// Many kernels lack an NFS client. An overlay on a stopped FUSE server blocks in mount(2) just as NFS does.
+/// Many kernels lack an NFS client. An overlay mount on a stopped FUSE server blocks in mount(2) just as NFS does.
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class SilentServersTest {
-    /// Starts both servers in the daemon's namespaces, and stops the file server if `SIGNAL` says so.
+    /// A shell script that starts the file server and the DNS server in the daemon's namespaces, and suspends the
+    /// file server if the environment variable `SIGNAL` is `STOP`.
     private static final String BOOT = """
             cd "$0"
             mkdir -p export/a export/b share && echo row >export/a/file
@@ -143,7 +145,10 @@ class SilentServersTest {
                 .toList();
     }
 
-    /// Starts a daemon that sees two CPUs, which decide how many carriers it has, and how many tasks start at once.
+    /// Starts a daemon limited to two CPUs. The CPU count determines the number of carrier threads and of
+    /// concurrent task starts.
+    ///
+    /// @param signal the signal for the file server: `STOP` or `CONT`
     private void boot(String signal) throws Exception {
         daemon = new DaemonProcess(
                 place,
@@ -159,7 +164,7 @@ class SilentServersTest {
                 .isZero();
     }
 
-    /// Runs a container that writes one line to its log, and returns after a power cut.
+    /// Runs a container that logs a single line and is restarted after a power failure.
     private void runContainer(String name, String options) {
         String command =
                 "run -d --network none --restart always --stop-signal KILL --name %s %s %s tail -f /etc/hostname";

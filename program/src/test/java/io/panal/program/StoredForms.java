@@ -19,12 +19,13 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// Lists every field of the records that a daemon stores or sends to other nodes: its path and its type.
+/// Lists the path and type of every field of the records that a daemon stores or sends to other nodes.
 ///
-/// A line contains only what the bytes contain, so classes can be renamed and moved unless their name is written.
-/// `setup/record-release.sh` runs this file alone, with the release's libraries.
+/// A line describes only the serialized bytes, so a class can be renamed or moved unless the class name is
+/// serialized. `setup/record-release.sh` runs this file alone, with the release's libraries.
 final class StoredForms {
-    /// A name that must stay, and the class that is written whole. Add a line for each new file or message.
+    /// The top-level serialized types: each line has a stable name and the serialized class. Add a line for each
+    /// new file or message.
     private static final String ROOTS = """
             log core.store.Batch
             snapshot core.store.Snapshot$Contents

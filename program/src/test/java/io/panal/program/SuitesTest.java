@@ -16,7 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The runner behind `./test`, in a tree with a few tests that behave as the property `sample` says.
+/// Tests the runner behind `./test`, in a source tree with a few sample tests that the system property `sample`
+/// controls.
 class SuitesTest {
     private static final String SUITES = """
             core pure
@@ -95,7 +96,8 @@ class SuitesTest {
                 .containsPattern("(?s)" + expectedOutput);
     }
 
-    /// Either slow suite needs 12.3 minutes with its margin, and both together 14.1.
+    /// Verifies that the host's speed determines the announced plan and the suites that fit the time budget. Each
+    /// slow suite needs 12.3 minutes including the margin, and both together need 14.1.
     @ParameterizedTest(name = "at a pace of {0}, ./test {1}: {2}")
     @CsvSource(delimiter = '|', textBlock = """
             1  | changed             | First: modules.*3 passed, 0 failed

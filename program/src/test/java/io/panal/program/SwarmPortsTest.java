@@ -11,7 +11,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A swarm on a host where other programs have its ports, as a Docker swarm does.
+/// Tests a swarm on a host where other programs, such as a Docker swarm, occupy the swarm's ports.
 class SwarmPortsTest {
     private final List<Process> others = new ArrayList<>();
 

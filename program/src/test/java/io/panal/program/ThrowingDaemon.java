@@ -4,11 +4,13 @@ import io.panal.kernel.system.LastingThreads;
 import io.panal.kernel.system.ProcessSignals;
 import java.util.Arrays;
 
-/// The program, with one more lasting thread, which throws at the signal WINCH.
+/// Runs Panal's main program, and on SIGWINCH starts a [LastingThreads] thread that throws an exception.
 final class ThrowingDaemon {
     private ThrowingDaemon() {}
 
-    /// @param words the launcher's path, then the program's arguments
+    /// Installs the SIGWINCH handler and runs the program.
+    ///
+    /// @param words the launcher's path, followed by the program's arguments
     public static void main(String[] words) throws Exception {
         ProcessSignals.on(
                 "WINCH",

@@ -18,9 +18,10 @@ import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Sends requests to a daemon as tools do, and runs commands in its network.
+/// Sends Engine API requests to a daemon as third-party tools do, and runs commands in the daemon's network
+/// namespace.
 ///
-/// @param version the beginning of each path, such as `/v1.44`; may be empty
+/// @param version the API version prefix of each path, such as `/v1.44`; may be empty
 record ToolClient(DaemonProcess daemon, Path place, String version) {
     record Response(int status, String body) {
         JsonNode json() {
@@ -34,7 +35,7 @@ record ToolClient(DaemonProcess daemon, Path place, String version) {
         }
     }
 
-    /// @param json may have apostrophes in place of quotation marks
+    /// Parses a JSON object in which single quotes may replace double quotes.
     static ObjectNode jsonObject(String json) {
         return (ObjectNode) Codec.JSON.parse(json.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
     }
@@ -50,7 +51,7 @@ record ToolClient(DaemonProcess daemon, Path place, String version) {
         return send(path, options);
     }
 
-    /// dockerode sends the options of most requests twice: as the query and as the body.
+    /// Posts the options both in the query string and in the body, as dockerode does for most requests.
     Response postAsQueryAndBody(String path, ObjectNode options, String... headers) {
         return post(path + query(options), options, headers);
     }
@@ -101,7 +102,7 @@ record ToolClient(DaemonProcess daemon, Path place, String version) {
         }
     }
 
-    /// Runs a script in the daemon's network; it must succeed.
+    /// Runs a script in the daemon's network namespace, asserts success, and returns the output.
     String shell(String script) {
         return run(Stream.concat(daemon.networkNamespacePrefix().stream(), Stream.of("sh", "-ec", script))
                         .toList())
@@ -123,9 +124,9 @@ record ToolClient(DaemonProcess daemon, Path place, String version) {
         }
     }
 
-    /// Waits until the service's only wanted task runs.
+    /// Waits until the service's only desired task is running.
     ///
-    /// @return the task's container
+    /// @return the ID of the task's container
     String awaitContainer(String service) throws InterruptedException {
         String path = "/tasks"
                 + query(jsonObject("{'filters': {'service': ['%s'], 'desired-state': ['running']}}".formatted(service)));

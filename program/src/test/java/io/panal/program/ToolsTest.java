@@ -20,10 +20,10 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// CapRover, Dokploy and Portainer install themselves and deploy an app.
+/// Replays the requests with which CapRover, Dokploy and Portainer are installed and deploy an app.
 ///
-/// The requests have the fields, the spelling and the order that these tools give them: CapRover and Dokploy of August
-/// 2026 with dockerode 4, and Portainer of October 2024. A web server stands in for each of their images.
+/// The requests have the fields, spelling and order that the tools use: CapRover and Dokploy of August 2026 with
+/// dockerode 4, and Portainer of October 2024. A web server replaces each of the tools' images.
 class ToolsTest {
     private static final String STUB_IMAGE = "127.0.0.1:5077/stand-in:1";
 
@@ -75,7 +75,7 @@ class ToolsTest {
         return host.shell("curl -s -m 10 http://127.0.0.1:%s || :".formatted(portAndPath));
     }
 
-    /// Runs a script in a container, as CapRover does.
+    /// Runs a script in a container through the exec API, as CapRover does, and returns the output.
     private static String execInContainer(String container, String script) {
         ObjectNode exec = jsonObject("{'AttachStdin': false, 'AttachStdout': true, 'AttachStderr': true, 'Tty': true}");
         exec.putArray("Cmd").add("sh").add("-c").add(script);
@@ -94,7 +94,7 @@ class ToolsTest {
                 .doesNotContain("errorDetail");
     }
 
-    /// A context whose image serves the build argument WORD.
+    /// Writes a build context for an image that serves the build argument `WORD` over HTTP.
     private static void writeBuildContext() {
         host.shell("""
                 mkdir -p app; printf 'FROM %s\\nARG WORD\\nRUN echo $WORD >/www/index.html\\n' >app/Dockerfile
@@ -102,7 +102,7 @@ class ToolsTest {
                 """.formatted(STUB_IMAGE));
     }
 
-    /// dockerode takes a service's options for its login too.
+    /// Creates a service like dockerode, which also sends the service's options as the registry credentials.
     private static void createService(ToolClient tool, ObjectNode service) {
         assertThat(tool.post("/services/create", service, registryAuthHeader(service)).json().has("ID"))
                 .isTrue();
@@ -120,7 +120,8 @@ class ToolsTest {
                 """.formatted(name, STUB_IMAGE, node, ports));
     }
 
-    /// CapRover sends back what it has inspected, with a label that replaces the task and an empty login.
+    /// Updates a service like CapRover: sends back the inspected spec, with empty registry credentials and a label
+    /// that forces a new task.
     private static void capRoverUpdate(ToolClient tool, String name, Consumer<ObjectNode> change) {
         JsonNode service = tool.get("/services/" + name).json();
         ObjectNode spec = (ObjectNode) service.path("Spec");
@@ -131,7 +132,7 @@ class ToolsTest {
         tool.postAsQueryAndBody("/services/%s/update".formatted(name), spec, nobody).json();
     }
 
-    /// Waits until a task has replaced the one with this container.
+    /// Waits until a new task has replaced the container `previous`, and returns the new container's ID.
     private static String awaitReplacementContainer(ToolClient tool, String service, String previous) throws InterruptedException {
         await(() -> host.get("/containers/%s/json".formatted(previous)).body(), "\"Status\":\"exited\"");
         return tool.awaitContainer(service);
@@ -208,7 +209,8 @@ class ToolsTest {
                 .text();
     }
 
-    /// Dokploy sends the whole spec anew, by the same tag. It repeats the spec in its query or as its login.
+    /// Builds and deploys the app like Dokploy, which resends the whole spec with the same image tag. Dokploy
+    /// repeats the spec in the query string or as the registry credentials.
     private static void dokployDeploy(ToolClient tool, String word) {
         host.shell("docker build -q -t blog -f app/Dockerfile --build-arg WORD=%s app".formatted(word));
         ObjectNode spec = jsonObject("""
@@ -332,7 +334,8 @@ class ToolsTest {
         await(() -> execInContainer(agent, "wget -qO - http://form/"), "stand-in");
         execInContainer(first, "echo kept >/data/file");
 
-        // Its webhook sends back the spec with Docker's defaults, and with the digest that Go's client has asked for.
+        // Portainer's webhook sends back the spec with Docker's defaults, and with the digest that the Go client
+        // has resolved.
         JsonNode service = tool.get("/services/form?insertDefaults=true").json();
         ObjectNode spec = (ObjectNode) service.path("Spec");
         JsonNode found = tool.get("/distribution/%s/json".formatted(STUB_IMAGE)).json();
@@ -373,10 +376,10 @@ class ToolsTest {
                 .startsWith("B1=2,asdf=test1,com.docker.swarm.node.id=");
     }
 
-    /// Sends the request of Ansible's `docker_swarm` with `signing_ca_cert` and `signing_ca_key`.
+    /// Sends the swarm init request of Ansible's `docker_swarm` with `signing_ca_cert` and `signing_ca_key`.
     ///
-    /// @param certificate name of a file, or empty
-    /// @param key name of a file, or empty
+    /// @param certificate the name of the certificate file, or empty
+    /// @param key the name of the key file, or empty
     private static ToolClient.Response initWith(String certificate, String key, boolean isForced) {
         ObjectNode init = jsonObject("{'AdvertiseAddr': '127.0.0.1', 'ListenAddr': '0.0.0.0:2377'}");
         init.put("ForceNewCluster", isForced)

@@ -8,9 +8,10 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests a daemon whose kernel offers AppArmor, and whose parser fails.
+/// Tests a daemon on a host where the kernel supports AppArmor but the AppArmor parser fails.
 class UnconfinedTasksTest {
-    /// Shows the daemon the two files by which a kernel offers AppArmor, because this host's may lack it.
+    /// A shell script that simulates a host with a failing AppArmor parser. The script fakes the two files that
+    /// indicate AppArmor support, because the real kernel may lack AppArmor.
     private static final String WITH_BROKEN_PARSER = """
             mount -t tmpfs none /sys/module && mount -t tmpfs none /sys/kernel
             mkdir -p /sys/module/apparmor/parameters /sys/kernel/security/apparmor

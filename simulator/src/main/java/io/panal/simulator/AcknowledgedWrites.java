@@ -9,15 +9,18 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// All changes that users were told are done.
+/// Tracks the changes of services that were acknowledged to clients, to check that the simulated cluster loses
+/// none.
 final class AcknowledgedWrites {
     private final TreeSet<Id<Service>> created = new TreeSet<>();
+    /// The newest version of each service that an acknowledged update has replaced.
     private final Map<Id<Service>, Long> updatedFrom = new TreeMap<>();
     private final TreeSet<Id<Service>> possiblyRemoved = new TreeSet<>();
     private final TreeSet<Id<Service>> removed = new TreeSet<>();
     private long newestVersion;
 
-    /// A removal may be done even if nobody was told.
+    /// Records the services that a submitted command may remove. A removal can be committed even if no
+    /// acknowledgement reaches the client.
     void recordRequest(Command command, View view) {
         if (command instanceof Command.RollBackStack back) {
             view.servicesOfStack(back.stack()).forEach(service -> possiblyRemoved.add(service.id()));
@@ -27,8 +30,11 @@ final class AcknowledgedWrites {
         }
     }
 
+    /// Records a command that succeeded, and checks that all acknowledged writes are in the state. Ignores a
+    /// failed command.
+    ///
     /// @param view the newest committed state
-    /// @throws InvariantViolation if the state is older than the answer
+    /// @throws InvariantViolation if the state is older than the response, or lacks a write
     void recordResponse(Command command, Response response, View view) {
         if (!(response instanceof Response.Done done)) {
             return;
@@ -47,11 +53,14 @@ final class AcknowledgedWrites {
         check(view);
     }
 
-    /// The version of the newest state that was mentioned in an answer.
+    /// Returns the highest state version that any response has acknowledged.
     long newestVersion() {
         return newestVersion;
     }
 
+    /// Checks that a state reflects every acknowledged creation, update and removal of a service.
+    ///
+    /// @throws InvariantViolation if a write was lost
     void check(View view) {
         for (Id<Service> id : created) {
             if (!possiblyRemoved.contains(id) && view.services().find(id).isEmpty()) {

@@ -3,12 +3,13 @@ package io.panal.simulator;
 import java.util.List;
 import java.util.Optional;
 
-/// A leader's message to another member: the entries after the last common one, or none.
+/// A simulated Raft AppendEntries request: the leader's entries after the last common entry, or none for a
+/// heartbeat.
 ///
-/// @param after the number of entries before these
-/// @param snapshot the snapshot of all entries before these, if the leader no longer has some that the member
-///     needs
-/// @param committed the number of entries that the leader knows to be committed
+/// @param after the number of entries that precede `entries`
+/// @param termBefore the term of the preceding entry
+/// @param snapshot the snapshot of all preceding entries, if the leader has purged entries that the follower needs
+/// @param committed the number of entries that the leader has committed
 record AppendRequest(
         long term,
         int after,
@@ -19,9 +20,9 @@ record AppendRequest(
 
     private static final int ENTRIES_MAX = 50;
 
-    /// The message for a member with this many entries.
+    /// Builds the next request for a follower that has `length` entries.
     ///
-    /// @param snapshot replaces missing entries that the leader no longer has
+    /// @param snapshot the snapshot that replaces missing entries that the leader has purged
     static AppendRequest forFollower(int length, Optional<LogEncryption.Snapshot> snapshot, Replica leader) {
         ReplicaLog copy = leader.log();
         int after = snapshot.map(LogEncryption.Snapshot::length).orElse(length);
@@ -29,12 +30,15 @@ record AppendRequest(
         return new AppendRequest(leader.term(), after, copy.termOf(after), next, copy.committed(), snapshot);
     }
 
-    /// Where to look for the last common entry, if it is not the one before these.
+    /// Returns the earlier log position from which the leader retries if the follower's log does not match this
+    /// request.
     int backtrackIndex() {
         return Math.max(0, after - ENTRIES_MAX);
     }
 
+    /// A follower's response to an AppendEntries request.
+    ///
     /// @param matched the number of common entries; an estimate if `isSuccess` is false
-    /// @param committed the number of entries that the answering member knows to be committed
+    /// @param committed the number of entries that the follower has committed
     record Response(long term, boolean isSuccess, int matched, int committed) {}
 }

@@ -12,9 +12,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// No batch takes a ready task away while its service lacks as many as `io.panal.max-unavailable` allows.
+/// Checks the disruption budget: no batch stops or pauses a ready task while the service already lacks as many
+/// tasks as `io.panal.max-unavailable` allows.
 ///
-/// It counts by itself, and does not ask the leader's budget.
+/// The count is independent of the leader's budget code.
 final class BudgetInvariant {
     private BudgetInvariant() {}
 
@@ -33,7 +34,8 @@ final class BudgetInvariant {
         }
     }
 
-    /// A task of a slot that a user has scaled away is not taken, nor is one whose successor is ready.
+    /// Returns whether a batch shuts a ready task down, or allows the task to be paused for a volume. A task does
+    /// not count if a user has scaled the slot away, or if the replacement is ready.
     private static boolean isDisrupted(Task task, View before, View after) {
         Optional<Task> previous = before.tasks().find(task.id()).filter(Task::isDesired);
         if (previous.isEmpty() || !isReadyOnLiveNode(task, after)) {
@@ -48,6 +50,7 @@ final class BudgetInvariant {
                                 other -> other.slotName().equals(task.slotName()) && other.isDesired() && isReadyOnLiveNode(other, after));
     }
 
+    /// Counts the service's other slots that lack a task that has been ready for the update monitor period.
     private static long countOtherUnavailable(Task disruptedTask, Service service, Batch batch, View view) {
         Duration monitor = service.spec()
                 .updateConfig()

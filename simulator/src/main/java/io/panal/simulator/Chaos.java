@@ -27,10 +27,10 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// A cluster with random events from a seed: users who change things, and faults.
+/// Runs a randomized test of a simulated cluster, with user commands and faults that are derived from a seed.
 ///
-/// Faults come first, and the rules are checked after every step. Then the faults end, and within a limited time
-/// the cluster must reach the wanted state.
+/// First, faults are injected, and the invariants are checked after every step. Then the faults end, and the
+/// cluster must converge to the desired state within a time limit.
 public final class Chaos {
     private static final Duration CONVERGENCE_TIMEOUT = Duration.ofMinutes(8);
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(15);
@@ -61,15 +61,21 @@ public final class Chaos {
         swarm.images().configure("done", new ImageBehaviour.Script.Exits(0, Duration.ofSeconds(2)));
     }
 
-    /// @param steps number of events before the faults end
-    /// @return the events in their order
-    /// @throws InvariantViolation with the last events, if a rule is broken or the wanted state is not reached
+    /// Runs a chaos test in which the managers share an idealized log.
+    ///
+    /// @param steps the number of random steps before the faults end
+    /// @return the descriptions of all events, in order
+    /// @throws InvariantViolation with the last events, if an invariant is violated or the desired state is not
+    ///     reached
     public static List<String> run(long seed, int steps) {
         return run(new Chaos(seed, false), steps);
     }
 
-    /// A run with a separate log for each manager and real elections. Daemons are killed too, messages arrive
-    /// twice, logs are damaged and replaced, and reads must return everything that was acknowledged.
+    /// Runs a chaos test with a separate Raft log for each manager and real elections, and returns the
+    /// descriptions of all events.
+    ///
+    /// In addition, daemons are killed, messages arrive twice, logs are damaged and replaced, and reads must
+    /// return every acknowledged write.
     public static List<String> runWithRaft(long seed, int steps) {
         return run(new Chaos(seed, true), steps);
     }
@@ -111,6 +117,10 @@ public final class Chaos {
         }
     }
 
+    /// Ends all faults, gives each service a working spec, and waits until the cluster has reached the desired
+    /// state.
+    ///
+    /// @throws InvariantViolation if the cluster does not converge in time
     private void healAndAwaitConvergence() {
         recordEvent("calm");
         swarm.heal();
@@ -136,7 +146,7 @@ public final class Chaos {
             Id<Node> id = nodes.get(i).id();
             retryUntilDone(() -> buildNodeUpdate(id, isLeftOut ? Node.Availability.DRAIN : Node.Availability.ACTIVE));
         }
-        // What was restlessly wanted would close circles.
+        // Remove the random dependencies first, which would form cycles with the new dependencies.
         for (Service service : List.copyOf(swarm.view().services().all())) {
             retryUntilDone(() -> buildServiceUpdate(service.id(), spec(service.spec().name(), SpecChoices.STABLE, "")));
         }
@@ -156,6 +166,7 @@ public final class Chaos {
         }
     }
 
+    /// Injects faults into a minority of followers, and checks that the leader is unaffected.
     private void checkMinorityFaults() {
         MajorityInvariant invariant = new MajorityInvariant(swarm);
         for (SimulatedMachine follower : invariant.minority(random.nextInt(4))) {
@@ -200,8 +211,8 @@ public final class Chaos {
         }
     }
 
-    /// Adds users' own containers to a small network and removes them. The network is removed when possible, and
-    /// created again.
+    /// Attaches a standalone container to a small overlay network, or detaches such a container. The network is
+    /// removed when possible, and created again.
     private void changeRandomGuest() {
         Optional<Network> yard = swarm.view().networkNamed("yard");
         List<Guest> guests = List.copyOf(swarm.view().guests().all());
@@ -275,7 +286,10 @@ public final class Chaos {
         });
     }
 
-    /// Repeats the request until it succeeds, because its data may be outdated when it arrives.
+    /// Builds and submits a command until the command succeeds, because the object's version may be stale on
+    /// arrival.
+    ///
+    /// @throws InvariantViolation if all attempts fail
     private void retryUntilDone(Supplier<Optional<Command>> request) {
         Optional<Command> pending = request.get();
         for (int attempt = 0; attempt < COMMAND_ATTEMPTS_MAX && pending.isPresent(); attempt++) {
@@ -297,8 +311,13 @@ public final class Chaos {
         }
     }
 
-    /// A random change of a service.
+    /// The randomly chosen settings of a service's spec.
+    ///
+    /// @param publishes whether the service publishes a port
+    /// @param hasConstraint whether the service requires a node with the label `disk=ssd`
+    /// @param failureAction the action after a failed update: `continue`, `pause` or `rollback`
     private record SpecChoices(String image, int replicas, boolean publishes, boolean hasConstraint, String failureAction) {
+        /// The settings with which every service can converge.
         static final SpecChoices STABLE = new SpecChoices("web:9", 2, false, false, "continue");
     }
 
@@ -307,15 +326,16 @@ public final class Chaos {
         return new SpecChoices(randomImage(), random.nextInt(6), random.nextBoolean(), random.nextInt(4) == 0, afterFailure);
     }
 
-    /// Sometimes a service is to wait for another one, though that may never run. One that closes a circle is
-    /// refused.
+    /// Returns, in one of three calls, the JSON labels for a dependency on a random service, and otherwise an
+    /// empty string. That service may never run, and the leader rejects a dependency that forms a cycle.
     private String randomDependencyLabels(List<Service> others) {
         return others.isEmpty() || random.nextInt(3) > 0
                 ? ""
                 : dependencyLabels(others.get(random.nextInt(others.size())).spec().name(), random.nextBoolean());
     }
 
-    /// In calm times each waits for the one before it.
+    /// Returns the JSON labels that make a service depend on the previously created service that is no job, or an
+    /// empty string if there is none. Used after the faults have ended.
     private String chainDependencyLabels(Service service) {
         return swarm.view().services().all().stream()
                 .map(other -> other.spec().name())
@@ -340,7 +360,7 @@ public final class Chaos {
                         .collect(Collectors.joining(", "));
     }
 
-    /// The spec of a job that runs every minute.
+    /// Returns the spec of a scheduled job that runs every minute.
     private static ServiceSpec jobSpec(String name) {
         return Codec.JSON.read(
                 """
@@ -352,6 +372,9 @@ public final class Chaos {
                 ServiceSpec.class);
     }
 
+    /// Builds a service's spec. Words in the name select the mode (`job`, `global`) and the update order
+    /// (`first`).
+    ///
     /// @param labels the labels as members of a JSON object
     private static ServiceSpec spec(String name, SpecChoices choices, String labels) {
         if (name.contains("job")) {
@@ -377,6 +400,8 @@ public final class Chaos {
         return machines.get(random.nextInt(machines.size()));
     }
 
+    /// Kills managers' daemons, damages a log, changes the unlock key, injects a host fault or starts a read, at
+    /// random.
     private void injectManagerFault() {
         List<SimulatedManagerRole> managers = swarm.managers();
         SimulatedManagerRole target = managers.get(random.nextInt(managers.size()));
@@ -460,6 +485,7 @@ public final class Chaos {
         }
     }
 
+    /// Makes some images exit, fail to pull or become unhealthy, and kills a random running task.
     private void injectContainerFaults() {
         swarm.images()
                 .configure("bad", new ImageBehaviour.Script.Exits(random.nextInt(3), Duration.ofMillis(random.nextInt(4_000))));

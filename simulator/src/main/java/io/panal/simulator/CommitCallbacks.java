@@ -5,14 +5,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Callbacks that wait until a leader's log entry is applied.
+/// Holds the callbacks that wait until log entries of a simulated Raft leader are applied.
 final class CommitCallbacks {
     private final Map<Integer, Runnable> successCallbacks = new TreeMap<>();
     private final Map<Integer, Runnable> failureCallbacks = new TreeMap<>();
 
+    /// Registers the callbacks for a log entry.
+    ///
     /// @param length the length of the log including the entry
-    /// @param done runs when the entry is applied
-    /// @param lost runs if the leader loses its leadership before
+    /// @param done the callback to run when the entry is applied
+    /// @param lost the callback to run if the leadership is lost first
     void add(int length, Runnable done, Runnable lost) {
         successCallbacks.put(length, done);
         failureCallbacks.put(length, lost);
@@ -30,7 +32,7 @@ final class CommitCallbacks {
         lost.forEach(Runnable::run);
     }
 
-    /// The process has ended, so no callback runs.
+    /// Discards all callbacks without running any, because the simulated daemon has exited.
     void clear() {
         successCallbacks.clear();
         failureCallbacks.clear();

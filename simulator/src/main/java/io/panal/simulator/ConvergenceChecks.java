@@ -11,16 +11,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 
-/// Checks, after all faults have ended, that the cluster is as its specs say.
+/// Checks that a simulated cluster has converged to the desired state of the specs, after all faults have ended.
 final class ConvergenceChecks {
     private ConvergenceChecks() {}
 
-    /// @return the differences; empty if there are none
+    /// Returns a message for each way in which the swarm differs from the desired state; empty if the swarm has
+    /// converged.
     static List<String> findDifferences(SimulatedSwarm swarm) {
         return findDifferences(swarm, swarm.view());
     }
 
-    /// @param view the state to compare with the machines
+    /// Returns a message for each difference between the specs, the stored tasks and the machines; empty if the
+    /// swarm has converged.
+    ///
+    /// @param view the cluster state to compare with the machines
     static List<String> findDifferences(SimulatedSwarm swarm, View view) {
         List<String> differences = new ArrayList<>();
         for (Node node : view.nodes().all()) {

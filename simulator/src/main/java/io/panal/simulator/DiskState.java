@@ -6,24 +6,25 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/// The state of the disk with a machine's containers and volumes. A manager's log is on another, healthy one.
+/// The health of the disk that holds a simulated machine's containers and volumes. A manager's Raft log is on
+/// another, healthy disk.
 enum DiskState {
     HEALTHY,
-    /// Writes fail, and reads work.
+    /// A disk on which writes fail and reads succeed.
     READ_ONLY,
-    /// Reads fail too.
+    /// A disk on which both reads and writes fail.
     UNREADABLE,
-    /// Writes wait, so that tasks can neither write nor stop. Reads work.
+    /// A disk on which writes block, so that tasks can neither write nor stop. Reads succeed.
     FROZEN,
     FULL,
-    /// The volumes' directories are empty.
+    /// A disk that is not mounted, so that the volumes' directories are empty.
     UNMOUNTED;
 
     boolean isReadable() {
         return this != UNREADABLE && this != UNMOUNTED;
     }
 
-    /// Returns what the test write in a volume finds.
+    /// Returns the fault that the node's test write to a volume detects on such a disk, if any.
     Optional<Volume.DiskFault> fault() {
         return switch (this) {
             case READ_ONLY, UNREADABLE -> Optional.of(Volume.DiskFault.FAILED);
@@ -32,7 +33,7 @@ enum DiskState {
         };
     }
 
-    /// Returns what the node reports about its data root.
+    /// Returns the health conditions that a node reports for a data root on such a disk.
     List<Condition> conditions() {
         Condition critical =
                 Condition.critical(Condition.Kind.DISK, "its disk is " + name().toLowerCase(Locale.ROOT), "");

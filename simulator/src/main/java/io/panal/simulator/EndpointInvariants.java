@@ -10,12 +10,13 @@ import io.panal.core.store.View;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Compares the endpoints in the machines' kernels with the leases in the state. [Invariants] sees only the state.
+/// Checks the load-balancing endpoints in the simulated kernels against the IP address leases in the cluster
+/// state. [Invariants] checks only the state.
 final class EndpointInvariants {
     private EndpointInvariants() {}
 
-    /// Endpoints whose lease has ended but which a kernel still has. These may exist while changes are on their
-    /// way, but not at rest.
+    /// Returns a message for each endpoint that a kernel still has although the address lease has ended. Such
+    /// endpoints may exist while orders are in flight, but not after convergence.
     static List<String> findStaleEndpoints(SimulatedSwarm swarm, View view) {
         List<String> staleEndpoints = new ArrayList<>();
         for (SimulatedMachine machine : swarm.machines()) {
@@ -39,6 +40,8 @@ final class EndpointInvariants {
         return staleEndpoints;
     }
 
+    /// Checks that no task address was reused while a machine still sends traffic there.
+    ///
     /// @throws InvariantViolation if a machine sends a service's clients to another service's task
     static void check(SimulatedSwarm swarm) {
         View view = swarm.view();
@@ -59,7 +62,7 @@ final class EndpointInvariants {
         }
     }
 
-    /// A machine without power has no endpoints in its kernel.
+    /// Returns the overlay networks that a machine's kernel has configured; empty for a machine that is down.
     private static List<NetworkOrders.Overlay> overlays(SimulatedSwarm swarm, SimulatedMachine machine) {
         return machine.isUp() ? swarm.agentOn(machine).containers().appliedNetwork().overlays() : List.of();
     }

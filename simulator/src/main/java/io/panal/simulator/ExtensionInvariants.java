@@ -15,12 +15,12 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 
-/// Invariants of what services want beyond Docker's specification.
+/// Checks the invariants of Panal's extensions to Docker's service spec: start dependencies and job schedules.
 final class ExtensionInvariants {
     private ExtensionInvariants() {}
 
-    /// The first task of a revision is given a node once every replica has reached the condition, in each service
-    /// that it cannot do without.
+    /// Checks that the first task of a revision is assigned to a node only after every replica of each required
+    /// dependency has reached the dependency's condition.
     static void checkDependenciesRunFirst(View before, Task task, View after) {
         boolean isFirst = task.status().state() == TaskState.ASSIGNED
                 && before.tasksFrom(task.origin().revision()).stream().noneMatch(Task::isAssigned);
@@ -64,7 +64,8 @@ final class ExtensionInvariants {
         };
     }
 
-    /// A job with a schedule begins anew only after one of its times, and once for it.
+    /// Checks that a scheduled job starts a new run only after a time of the cron schedule has passed, and only
+    /// once for that time. A forced update is exempt.
     static void checkScheduledRunIsDue(Service previous, Service current) {
         Optional<Schedule> schedule = current.spec().extensions().schedule();
         boolean isForced = previous.spec().taskTemplate().forceUpdate()

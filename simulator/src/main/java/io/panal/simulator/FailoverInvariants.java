@@ -14,25 +14,31 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/// Judges the automatic failovers of one fenced volume by what is really on the machines.
+/// Validates the automatic failovers of a fenced volume against the data that is really on the simulated machines.
 ///
-/// - No row is discarded that waiting within the grace would have saved, and none beyond the stated loss.
+/// - No row is discarded that waiting within the grace period would have saved, and none beyond the stated loss.
 /// - The service does not stay down while a usable copy and a suitable node exist.
 final class FailoverInvariants {
-    /// The manual's promises are repeated here, so that a change of the leader's constants breaks an invariant.
+    /// The time after a machine's announced stop in which a failover must not lose data.
+    ///
+    /// These constants repeat the manual's promises, so that a change of the leader's constants violates an
+    /// invariant.
     private static final Duration PLANNED_GRACE = Duration.ofMinutes(3);
 
+    /// The time after an owner's unannounced loss of contact in which a failover must not lose data.
     private static final Duration SILENCE_GRACE = Duration.ofSeconds(20);
 
-    /// A machine needs this much time after its return to find the leader.
+    /// The time that a machine needs to find the leader after coming back.
     private static final Duration RECONNECT_TIME = Duration.ofSeconds(15);
 
-    /// The longest wait without an announcement is that for a frozen disk, or for a server after a blackout.
+    /// Limits an avoidable outage that was not announced. The longest legitimate waits are for a frozen disk, and
+    /// for a server after a blackout.
     private static final Duration OUTAGE_MAX = Duration.ofMinutes(2);
 
     private static final Duration PLANNED_OUTAGE_MAX = Duration.ofSeconds(270);
 
-    /// The accepted loss of five minutes, less what the leader must assume beyond the true last write.
+    /// The maximum lag behind the owner's last write at which a standby copy counts as usable: the accepted loss
+    /// of five minutes, less the margin that the leader must assume beyond the true last write.
     private static final Duration USABLE_AGE = Duration.ofMinutes(4);
 
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
@@ -40,10 +46,14 @@ final class FailoverInvariants {
     private final SimulatedSwarm swarm;
     private final String volumeName;
     private final Predicate<SimulatedMachine> meetsNeeds;
+    /// The time at which each node announced a planned stop; the epoch if the leader has not confirmed the
+    /// announcement.
     private final Map<Id<Node>, Instant> announcements = new TreeMap<>();
     private Volume volume;
     private Instant ownerFaultyAt = Instant.EPOCH;
+    /// The last time at which the volume's owner had been connected and readable for [#RECONNECT_TIME].
     private Instant ownerSettledAt = Instant.EPOCH;
+    /// The start of the current outage that a usable copy could have ended.
     private Instant avoidableSince;
     private boolean isPlannedOutage;
     private boolean wasOwnerConnected = true;
@@ -51,7 +61,9 @@ final class FailoverInvariants {
     private long discardedRows;
     private long lastDiscardedRows;
 
-    /// @param meetsNeeds whether a host has all that the service needs
+    /// Creates the checker for an existing volume.
+    ///
+    /// @param meetsNeeds whether a machine meets all requirements of the volume's service
     FailoverInvariants(SimulatedSwarm swarm, String volumeName, Predicate<SimulatedMachine> meetsNeeds) {
         this.swarm = swarm;
         this.volumeName = volumeName;
@@ -60,19 +72,24 @@ final class FailoverInvariants {
         avoidableSince = now();
     }
 
-    /// Records a machine's planned stop. One that the leader has not confirmed may get its grace, but need not.
+    /// Records that a machine has announced a planned stop.
+    ///
+    /// @param isConfirmed whether the leader confirmed the announcement; if not, the grace period is allowed but
+    ///     not required
     void onAnnounced(SimulatedMachine machine, boolean isConfirmed) {
         announcements.put(machine.id(), isConfirmed ? now() : announcements.getOrDefault(machine.id(), Instant.EPOCH));
     }
 
-    /// Returns how many acknowledged rows all changes of the owner have left behind, and no failback has regained.
+    /// Returns the number of acknowledged rows that were lost in all changes of the volume's owner, and not
+    /// regained by a failback.
     long discardedRows() {
         return discardedRows;
     }
 
-    /// Runs the world while it checks both invariants.
+    /// Advances virtual time, and checks for data loss and avoidable outages at each state change and at least
+    /// once a second.
     ///
-    /// @throws InvariantViolation if one is broken
+    /// @throws InvariantViolation if either invariant is violated
     void advance(Duration duration) {
         for (Instant end = now().plus(duration); now().isBefore(end); ) {
             View before = swarm.view();
@@ -133,6 +150,8 @@ final class FailoverInvariants {
         announcements.keySet().removeIf(node -> machine(node).isUp());
     }
 
+    /// Checks that a change of the volume's owner lost no rows within a grace period, and no more than the leader
+    /// stated.
     private void checkLoss(Volume next) {
         SimulatedMachine target = machine(next.owner().orElseThrow());
         Optional<SimulatedStandbys.StandbyCopy> standby =
@@ -174,6 +193,7 @@ final class FailoverInvariants {
         }
     }
 
+    /// Checks that the service has not been down for too long while the owner or a standby could serve.
     private void checkOutage() {
         boolean isServed = disk(owner()).lastWriteAt().plusSeconds(1).isAfter(now());
         boolean isNeeded = swarm.view().servicesMounting(volumeName).stream()

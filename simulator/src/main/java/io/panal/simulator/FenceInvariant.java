@@ -11,7 +11,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 
-/// A fenced slot never has two tasks that act, and no task acts that the state calls silenced.
+/// Checks the guarantees of fencing: a fenced slot never has two running tasks, and no task runs that the cluster
+/// state regards as fenced off.
 final class FenceInvariant {
     private final Supplier<View> state;
     private final Map<String, Id<Task>> runningTaskBySlot = new TreeMap<>();
@@ -21,7 +22,8 @@ final class FenceInvariant {
         this.state = state;
     }
 
-    /// A service that is not always fenced may have a second task from the time without.
+    /// Exempts a service from the check for two tasks in a slot. A service that is not always fenced may still
+    /// have a task from the unfenced period.
     void exempt(String service) {
         exemptServices.add(service);
     }
@@ -39,7 +41,9 @@ final class FenceInvariant {
         }
     }
 
-    /// The task has run until now.
+    /// Records that a task has just stopped running.
+    ///
+    /// @throws InvariantViolation if the cluster state already regarded the task as fenced off
     void onTaskEnded(Id<Task> id) {
         runningTaskBySlot.values().remove(id);
         View view = state.get();

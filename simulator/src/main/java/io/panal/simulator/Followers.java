@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// The progress of the log's members, as their leader knows it, and the entries that it sends them.
+/// Replicates a simulated Raft leader's entries to the other members, and tracks each member's progress.
 final class Followers {
     private static final Duration RESEND_DELAY = Duration.ofMillis(500);
 
@@ -18,6 +18,8 @@ final class Followers {
     private final Replica replica;
     private final Map<MemberId, Progress> progressByMember = new TreeMap<>();
 
+    /// The leader's replication state for a member: Raft's next and match index, and the time of the last
+    /// response.
     private static final class Progress {
         private int nextIndex;
         private int matched;
@@ -44,12 +46,14 @@ final class Followers {
         return progressByMember.computeIfAbsent(member, _ -> new Progress(replica.log().length(), replica.now()));
     }
 
+    /// Returns whether a member has responded, or was first contacted, within the longest election timeout.
     boolean isResponsive(MemberId member) {
         Progress other = progressByMember.get(member);
         return other != null && other.lastResponseAt.plus(Replica.ELECTION_TIMEOUT_MAX).isAfter(replica.now());
     }
 
-    /// Unlike [#isResponsive], false until its first answer.
+    /// Returns whether a member has responded within [Voters#SILENCE_LIMIT]. Unlike [#isResponsive], returns false
+    /// until the first response.
     boolean isReachable(MemberId member) {
         Progress other = progressByMember.get(member);
         return other != null
@@ -57,7 +61,7 @@ final class Followers {
                 && other.lastResponseAt.plus(Voters.SILENCE_LIMIT).isAfter(replica.now());
     }
 
-    /// The number of entries that a member certainly has.
+    /// Returns the number of log entries that a member is known to have, or 0 for an unknown member.
     int matchIndex(MemberId member) {
         Progress other = progressByMember.get(member);
         return other == null ? 0 : other.matched;
@@ -68,6 +72,7 @@ final class Followers {
         other.matched = Math.max(other.matched, length);
     }
 
+    /// Sends each follower the missing entries. A heartbeat also reaches followers that are up to date.
     void replicate(boolean isHeartbeat) {
         receivers().filter(member -> !member.equals(replica.id())).forEach(member -> replicateTo(member, isHeartbeat));
     }

@@ -2,14 +2,15 @@ package io.panal.simulator;
 
 import java.util.List;
 
-/// A fault that affects one machine only. It lasts until the swarm is healed and the machine runs again.
+/// A fault that affects a single simulated machine, and lasts until the swarm is healed and the machine runs
+/// again.
 enum HostFault {
     ISOLATED,
-    /// Receives nothing; what it sends arrives.
+    /// Drops all packets to the machine, while outgoing packets arrive.
     DEAF,
-    /// What it sends is lost.
+    /// Drops all packets from the machine, while incoming packets arrive.
     MUTE,
-    /// Reaches all machines but the leader's.
+    /// Drops all packets between the machine and the leader, while other machines stay reachable.
     CUT_FROM_LEADER,
     LOSES_PACKETS,
     DAEMON_KILLED,

@@ -8,34 +8,45 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 
-/// How simulated images behave. By default an image runs until it is stopped.
+/// Configures how the containers of each image behave in a simulation. By default a container runs until stopped.
 public final class ImageBehaviour {
     private final Map<String, Script> scripts = new TreeMap<>();
 
-    /// How one image behaves.
+    /// The scripted behaviour of a simulated image: a failing pull, an exit, or a health check.
     public sealed interface Script {
-        /// @param reason the registry's message
+        /// Makes the pull of the image fail.
+        ///
+        /// @param reason the registry's error message
         record PullFails(String reason) implements Script {}
 
+        /// Makes each container of the image exit.
+        ///
+        /// @param code the exit code
+        /// @param after the time from the container's start to the exit
         record Exits(int code, Duration after) implements Script {}
 
-        /// Has a health check.
+        /// Gives the image a health check with scripted results.
         ///
-        /// @param healthyAfter time from its start until it is healthy; empty if it never is
-        /// @param unhealthyAfter time from its start until it becomes unhealthy; empty if it stays healthy
+        /// @param healthyAfter the time from the start until a container is healthy; empty for never
+        /// @param unhealthyAfter the time from the start until a container becomes unhealthy; empty for never
         record HealthCheck(Optional<Duration> healthyAfter, Optional<Duration> unhealthyAfter) implements Script {}
     }
 
-    /// @param name the name without tag
+    /// Sets the behaviour of all tags of an image.
+    ///
+    /// @param name the image's name without a tag
     public void configure(String name, Script script) {
         scripts.put(name, script);
     }
 
+    /// Restores the default behaviour of an image: containers run until stopped.
+    ///
+    /// @param name the image's name without a tag
     public void reset(String name) {
         scripts.remove(name);
     }
 
-    /// The reason why an image is not available; empty if it is.
+    /// Returns the registry's error message for an image, or empty if the pull succeeds.
     ///
     /// @param reference the image's name with tag and digest, as in a task
     Optional<String> pullErrorOf(String reference) {
@@ -43,19 +54,20 @@ public final class ImageBehaviour {
                 .flatMap(script -> script instanceof Script.PullFails(String reason) ? Optional.of(reason) : Optional.empty());
     }
 
-    /// When and how its process ends; empty if it keeps running.
+    /// Returns when and with which code an image's container exits, or empty if the container keeps running.
     Optional<Script.Exits> exitOf(String reference) {
         return Optional.ofNullable(scripts.get(ImageNames.repository(reference)))
                 .flatMap(script -> script instanceof Script.Exits exits ? Optional.of(exits) : Optional.empty());
     }
 
-    /// The results of its health check; empty without one.
+    /// Returns the scripted results of an image's health check, or empty if the image has no health check.
     Optional<Script.HealthCheck> healthOf(String reference) {
         return Optional.ofNullable(scripts.get(ImageNames.repository(reference)))
                 .flatMap(script -> script instanceof Script.HealthCheck checked ? Optional.of(checked) : Optional.empty());
     }
 
-    /// The same digest for the same reference, and different ones for different references.
+    /// Returns a fake `sha256:` digest that is the same for equal image references, and differs for different
+    /// references.
     static String digest(String reference) {
         String part = UUID.nameUUIDFromBytes(reference.getBytes(StandardCharsets.UTF_8))
                 .toString()

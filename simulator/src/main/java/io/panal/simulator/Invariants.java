@@ -23,13 +23,16 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Rules that hold for every committed state, whatever faults occur.
+/// Checks the rules that must hold for every committed cluster state, whatever faults occur.
 final class Invariants {
     private static final long LAST_ADDRESS = 0xFFFF_FFFFL;
 
+    /// The services that have ever used the order `start-first`, and so may have two live tasks in a slot.
     private final TreeSet<Id<Service>> everStartFirst = new TreeSet<>();
 
-    /// @throws InvariantViolation if a change of the state breaks a rule
+    /// Checks all invariants of the cluster state for a committed batch.
+    ///
+    /// @throws InvariantViolation if the batch violates an invariant
     void check(View before, Batch batch, View after) {
         TreeSet<Id<Service>> touched = new TreeSet<>();
         for (Change change : batch.changes()) {
@@ -58,7 +61,8 @@ final class Invariants {
         checkLeasesMatchOwners(after);
     }
 
-    /// Compares the index of leases with the objects that own them.
+    /// Checks that the index of IPv4 leases contains exactly the addresses of tasks, nodes, standalone containers,
+    /// volumes and virtual IPs.
     private static void checkLeasesMatchOwners(View view) {
         Map<Id<Network>, Set<Long>> owned = new TreeMap<>();
         for (Task task : view.tasks().all()) {
@@ -97,7 +101,8 @@ final class Invariants {
         }
     }
 
-    /// Nobody has an address in a removed network, and a removed network stays only while somebody uses it.
+    /// Checks that no object has an address in a deleted network or on a deleted node, and that a removed network
+    /// stays only while tasks use the network.
     private static void checkLeasesHaveOwners(View view) {
         for (Task task : view.tasks().all()) {
             if (!task.isReleased()) {
@@ -207,7 +212,8 @@ final class Invariants {
         }
     }
 
-    /// Only the tasks of one slot with a volume share an address, and at most one of them is live.
+    /// Adds the addresses of all tasks to `allocated`, and fails on a duplicate. Only the tasks of the same slot
+    /// with a volume may share an address, and at most one such task may be live.
     private static void addUniqueTaskAddresses(View view, Set<String> allocated) {
         Set<SlotAddress> ofSlots = new LinkedHashSet<>();
         view.volumes().all().forEach(volume -> ofSlots.addAll(volume.addresses()));
@@ -292,6 +298,9 @@ final class Invariants {
         return port.address().isEmpty() ? "" : " on " + port.address();
     }
 
+    /// Adds a value to the set of allocated resources.
+    ///
+    /// @throws InvariantViolation if the value is already allocated
     private static void addUnique(String resourceKind, String value, Set<String> allocated) {
         if (!allocated.add(value)) {
             throw new InvariantViolation("no %s is given twice: %s is".formatted(resourceKind, value));

@@ -8,12 +8,13 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// The kernels of all hosts with a connection to one manager. Every second the manager asks them, and they answer
-/// while they have power and a network, whatever their daemon does.
+/// Simulates how a manager probes the kernels of all connected hosts once a second. A kernel responds as long as
+/// the host has power and network, whatever the daemon does.
 final class KernelProbes {
     private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
+    /// The time without a response from a host after which the leader gets the results of the probes.
     private static final Duration QUIET_PERIOD = Duration.ofMillis(2_500);
-    /// After this silence the manager closes the connection.
+    /// The time without a response after which the manager closes the connection to a host.
     private static final Duration CLOSE_AFTER = Duration.ofSeconds(15);
 
     private final SimulatedSwarm swarm;
@@ -25,6 +26,7 @@ final class KernelProbes {
         this.manager = manager;
     }
 
+    /// Probes all other hosts, notifies a leading manager if any host is silent, and schedules the next probe.
     void probePeriodically() {
         Instant now = swarm.world().now();
         swarm.machines().stream()

@@ -20,7 +20,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/// A manager's work as leader of the log: it writes entries, and commits those that a majority has.
+/// Implements the leader role of a simulated Raft member: appends entries, and commits the entries that a majority
+/// has stored.
 final class LeaderState {
     private static final Duration HEARTBEAT_INTERVAL = Duration.ofMillis(2_500);
     private static final Duration ROLL_CALL_TIMEOUT = Duration.ofSeconds(4);
@@ -49,7 +50,7 @@ final class LeaderState {
         return reconfiguration;
     }
 
-    /// Whether it has applied all entries of former leaders.
+    /// Returns whether this member leads and has applied all entries of previous leaders.
     boolean isReady() {
         return isReady;
     }
@@ -57,13 +58,15 @@ final class LeaderState {
     void beginTerm() {
         followers.clear();
         firstIndexOfTerm = replica.log().length();
-        // A change of members that a former leader began ends with its leadership, as in Ratis.
+        // A membership change that a previous leader began ends with that leadership, as in Ratis.
         append(replica.log().members());
         lastHeartbeatAt = replica.now();
         followers.replicate(true);
     }
 
-    /// @param next the next leader, if this manager knows it
+    /// Ends the leadership, and fails all pending proposals and membership changes.
+    ///
+    /// @param next the next leader, if known
     void stepDown(Optional<Id<Node>> next) {
         isReady = false;
         replica.manager().onLeadershipLost();
@@ -72,7 +75,7 @@ final class LeaderState {
         reconfiguration.onLeadershipLost(next);
     }
 
-    /// The process has ended, so no callback runs.
+    /// Discards the leader's state without running any callback, because the simulated daemon has exited.
     void clear() {
         isReady = false;
         callbacks.clear();
@@ -80,7 +83,9 @@ final class LeaderState {
         reconfiguration.clear();
     }
 
-    /// @return false if it has lost the majority
+    /// Checks that a majority still responds, and sends heartbeats when due.
+    ///
+    /// @return false if the leader has lost the quorum
     boolean maintainLeadership() {
         if (!replica.isMajority(member -> member.equals(replica.id()) || followers.isResponsive(member))) {
             return false;
@@ -92,6 +97,7 @@ final class LeaderState {
         return true;
     }
 
+    /// Appends an entry to the leader's log, and starts replicating the entry.
     void append(RaftEntry.Content content) {
         boolean isEncrypted = isReady && !(content instanceof RaftEntry.Content.Members);
         replica.log()
@@ -110,6 +116,7 @@ final class LeaderState {
         followers.replicate(false);
     }
 
+    /// Commits up to the newest entry that a majority has stored, if that entry is of the current term.
     void advanceCommitIndex() {
         int majority = replica.log().committed();
         for (int length = replica.log().committed() + 1;
@@ -124,7 +131,7 @@ final class LeaderState {
         }
     }
 
-    /// An entry with members was applied.
+    /// Continues the membership change in progress, after a membership entry was applied.
     void onMembershipApplied(RaftEntry.Content.Members members) {
         reconfiguration.onMembershipApplied(members);
     }
@@ -133,6 +140,7 @@ final class LeaderState {
         callbacks.onApplied(length);
     }
 
+    /// Notifies the manager of the leadership once the term's first entry is applied.
     void becomeReadyIfCaughtUp() {
         if (replica.role() == Role.LEADER && !isReady && replica.log().applied() > firstIndexOfTerm) {
             isReady = true;
@@ -140,6 +148,8 @@ final class LeaderState {
         }
     }
 
+    /// Appends a batch to the log. The manager later gets the event `Committed` or, if the leadership is lost,
+    /// `Abandoned`.
     void propose(long inTerm, long number, Batch changes) {
         SimulatedManagerRole manager = replica.manager();
         Runnable lost = () -> replica.schedule(
@@ -155,15 +165,18 @@ final class LeaderState {
         append(new RaftEntry.Content.Changes(changes));
     }
 
-    /// Replaces the data keys.
+    /// Appends a step in the rotation of the log's data keys.
     ///
-    /// @param callback runs when this is done, or the leadership is lost
+    /// @param callback the action to run when the step is applied or the leadership is lost
     void propose(RaftEntry.Content.Keys step, Runnable callback) {
         callbacks.add(replica.log().length() + 1, callback, callback);
         append(step);
     }
 
-    /// @param callback gets whether this manager still leads, with everything that was acknowledged before
+    /// Confirms the leadership for a linearizable read, by committing an empty entry.
+    ///
+    /// @param callback the receiver of whether this manager still leads, with all previously acknowledged writes
+    ///     applied
     void confirmLeadership(Consumer<Boolean> callback) {
         if (!isReady) {
             callback.accept(false);
@@ -173,7 +186,7 @@ final class LeaderState {
         append(new RaftEntry.Content.NoOp());
     }
 
-    /// Transfers the leadership to the member with the most entries.
+    /// Transfers the leadership to the eligible member with the most log entries, if that member is reachable.
     void handOver(Predicate<Id<Node>> isEligible) {
         replica.members().stream()
                 .filter(member -> !member.equals(replica.id()) && isEligible.test(member.node()))
@@ -221,6 +234,8 @@ final class LeaderState {
         }
     }
 
+    /// Polls until a majority of `members` has `length` entries, or the deadline passes, and then reports the
+    /// up-to-date nodes to the manager.
     private void awaitRollCall(List<Id<Node>> members, int length, Instant end) {
         Set<Id<Node>> present = memberNodesMatching(member -> followers.matchIndex(member) >= length);
         if (Voters.isMajority(present, members) || !isReady || end.isBefore(replica.now())) {

@@ -4,12 +4,14 @@ import io.panal.core.manager.control.Command;
 import io.panal.core.model.Cluster;
 import java.util.Optional;
 
-/// The settings of `docker swarm unlock-key --rotate` and `docker swarm update --autolock`.
+/// Builds the commands that `docker swarm unlock-key --rotate` and `docker swarm update --autolock` send.
 final class LockSettings {
     private static final Cluster.JoinTokens UNCHANGED_TOKENS = new Cluster.JoinTokens("", "");
 
     private LockSettings() {}
 
+    /// Returns the command that sets the swarm's unlock key.
+    ///
     /// @param key the new unlock key; empty turns autolock off
     static Command autolockCommand(Cluster cluster, Optional<String> key) {
         Cluster.ClusterSpec spec = cluster.spec();

@@ -10,11 +10,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// How a simulated manager encrypts its log: its keys, the snapshots that replace entries, and, while it leads, the
-/// steps of [KeyRotation].
+/// Simulates the encryption and compaction of a manager's Raft log: the data keys, the snapshots that replace
+/// entries and, on the leader, the steps of [KeyRotation].
 final class LogEncryption {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
-    /// Much less than in the daemon, so that many members get a snapshot.
+    /// The number of applied entries between two snapshots. Much lower than in the daemon, so that many members
+    /// receive a snapshot.
     private static final int SNAPSHOT_ENTRIES = 60;
 
     private static final int ENTRIES_KEPT_FOR_SLOW_FOLLOWERS = 20;
@@ -22,11 +23,12 @@ final class LogEncryption {
     private final Replica replica;
     private ManagerKeys keys = ManagerKeys.NONE;
     private Snapshot snapshot = new Snapshot(List.of(), 0, ManagerKeys.NONE, Optional.empty());
-    /// Entries before this one exist only in the snapshot.
+    /// The number of entries at the log's start that exist only in the snapshot.
     private int purgedLength;
-    /// After this entry, old keys must not open anything.
+    /// The log position of the last `Settle` step of a key rotation, after which old keys must not decrypt
+    /// anything.
     private int settledAt;
-    /// Members that have committed this many entries know the newest key.
+    /// The log position that announced the newest key. A member that has committed this many entries has that key.
     private int knownAt;
 
     private final Map<MemberId, Integer> committedByMember = new TreeMap<>();
@@ -34,11 +36,11 @@ final class LogEncryption {
     private boolean isStepInFlight;
     private Instant lastRotationCheckAt = World.BEGINNING;
 
-    /// Replaces the first entries.
+    /// A simulated Raft snapshot, which replaces the first entries of the log.
     ///
-    /// @param entries the number of replaced entries
-    /// @param batches how many of them change the state
-    /// @param seal empty at the beginning, when it has no content
+    /// @param entries the replaced entries
+    /// @param batches the number of replaced entries that change the cluster state
+    /// @param seal the key that encrypts the snapshot; empty for the initial snapshot without content
     record Snapshot(List<RaftEntry> entries, int batches, ManagerKeys keys, Optional<ManagerKeys.KeyTag> seal) {
         int length() {
             return entries.size();
@@ -57,12 +59,12 @@ final class LogEncryption {
         return keys;
     }
 
-    /// The keys that a joining member gets, or those of a new log.
+    /// Adds the data keys that a joining member receives, or the first key of a new log.
     void addKeys(ManagerKeys receivedKeys) {
         keys = keys.merge(receivedKeys);
     }
 
-    /// The daemon starts with what is on its disk.
+    /// Resets the in-memory state at the daemon's start, and checks that the snapshot on disk can be decrypted.
     void onDaemonStart() {
         committedByMember.clear();
         desiredKeyPurpose = 0;
@@ -70,6 +72,9 @@ final class LogEncryption {
         snapshot.seal().ifPresent(seal -> requireKey(seal, "the snapshot on its own disk"));
     }
 
+    /// Checks that this member can decrypt an entry or a snapshot.
+    ///
+    /// @param description the name of the encrypted data, for the error message
     /// @throws InvariantViolation if this member does not have the key
     void requireKey(ManagerKeys.KeyTag seal, String description) {
         if (!keys.canDecrypt(seal)) {
@@ -78,7 +83,9 @@ final class LogEncryption {
         }
     }
 
-    /// @param length the number of entries including this one
+    /// Applies a committed step of a key rotation to this member's keys.
+    ///
+    /// @param length the length of the log including the step's entry
     void apply(RaftEntry.Content.Keys change, int length) {
         keys = keys.withStep(change.step(), change.secret());
         switch (change.step()) {
@@ -88,7 +95,10 @@ final class LogEncryption {
         }
     }
 
-    /// @param skipped entries that this member has but has not applied; they may contain the snapshot's key
+    /// Installs a snapshot from the leader, and adopts the snapshot's keys.
+    ///
+    /// @param skipped the entries that this member has but has not applied, which may contain the snapshot's key
+    /// @throws InvariantViolation if this member cannot decrypt the snapshot
     void install(Snapshot leaderSnapshot, List<RaftEntry> skipped) {
         ManagerKeys before = keys;
         for (RaftEntry entry : skipped) {
@@ -103,7 +113,8 @@ final class LogEncryption {
         purgedLength = leaderSnapshot.length();
     }
 
-    /// The snapshot for a member with this many entries; empty if the log still contains the next one.
+    /// Returns the snapshot that a follower with `length` entries needs, or empty if the log still contains the
+    /// follower's next entry.
     Optional<Snapshot> snapshotFor(int length) {
         return length < purgedLength ? Optional.of(snapshot) : Optional.empty();
     }
@@ -112,6 +123,7 @@ final class LogEncryption {
         committedByMember.merge(member, length, Math::max);
     }
 
+    /// Takes a snapshot when due or required by a key rotation, and advances the rotation once a second.
     void tick(int applied, int batches) {
         if (settledAt > snapshot.length()) {
             takeSnapshot(applied, batches, applied);
@@ -141,6 +153,7 @@ final class LogEncryption {
         }
     }
 
+    /// Returns a positive hash of the swarm's unlock key, or 0 without autolock.
     private long currentKeyPurpose() {
         return replica.manager()
                 .view()
@@ -156,7 +169,8 @@ final class LogEncryption {
                         .allMatch(member -> member.equals(replica.id()) || committedByMember.getOrDefault(member, -1) >= knownAt);
     }
 
-    /// Whether old keys can no longer open anything on this disk, as the swarm wants.
+    /// Returns whether the newest key is in use and fits the swarm's unlock key, and old keys can no longer
+    /// decrypt anything on this disk.
     boolean isRotationComplete() {
         long purpose = currentKeyPurpose();
         return keys.used() == keys.newest()

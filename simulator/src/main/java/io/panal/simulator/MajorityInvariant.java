@@ -6,24 +6,28 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Faults of a minority of followers never disturb the majority: its leader stays, in the same term, and answers.
+/// Checks that faults of a minority of followers never disturb the majority: the leader stays, in the same term,
+/// and responds to reads.
 final class MajorityInvariant {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(2);
-    /// Longer than every timeout that a fault may have started.
+    /// The wait after the faults have ended, which is longer than every timeout that a fault may have started.
     private static final Duration SETTLE_TIME = Duration.ofSeconds(15);
 
     private final SimulatedSwarm swarm;
     private final SimulatedManagerRole leader;
     private final long term;
 
-    /// @param swarm has a leader and no fault
+    /// Records the current leader and term, which must not change.
+    ///
+    /// @param swarm a swarm that has a leader and no fault
     MajorityInvariant(SimulatedSwarm swarm) {
         this.swarm = swarm;
         leader = swarm.log().leader().orElseThrow();
         term = leader.term();
     }
 
-    /// As many followers as may fail together, beginning with the one at `first`.
+    /// Returns as many followers as may fail together without a loss of quorum, beginning at index `first` and
+    /// wrapping around.
     List<SimulatedMachine> minority(int first) {
         List<SimulatedMachine> followers = swarm.managers().stream()
                 .filter(manager -> !manager.equals(leader)
@@ -37,9 +41,10 @@ final class MajorityInvariant {
         return chosen;
     }
 
-    /// Lets the present faults last, ends them, and waits for their consequences.
+    /// Lets the current faults last for a time, heals the swarm, and checks the leader both before healing and
+    /// after a settling time.
     ///
-    /// @throws InvariantViolation if the leader changes or does not answer
+    /// @throws InvariantViolation if the leader changes or does not respond
     void checkDuringAndAfterFaults(Duration faultDuration) {
         swarm.world().advance(faultDuration);
         check();

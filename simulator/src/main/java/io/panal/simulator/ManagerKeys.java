@@ -5,20 +5,23 @@ import java.util.Collections;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/// The data keys of one simulated manager by number. A manager can read only what was encrypted with a key that it
-/// has.
+/// The data keys with which a simulated manager encrypts the Raft log. A manager can read only data whose key the
+/// manager has.
 ///
-/// @param used the number of the key with which it encrypts
-/// @param settled nothing on its disk is encrypted with a key before this one
+/// @param held the keys by number
+/// @param used the number of the key that encrypts new data
+/// @param settled the number of the oldest key with which anything on the manager's disk is still encrypted
 record ManagerKeys(NavigableMap<Integer, Key> held, int used, int settled) {
-    /// The keys of a manager that was told of none.
+    /// The empty key set of a manager that has not received any key yet.
     static final ManagerKeys NONE = new ManagerKeys(new TreeMap<>(), 0, 0);
 
-    /// @param secret distinguishes keys with the same number
-    /// @param purpose the reason for which it was created
+    /// A simulated data encryption key.
+    ///
+    /// @param secret a random value that distinguishes keys with the same number
+    /// @param purpose the reason for the key's creation: a hash of the unlock key, or 0
     record Key(long secret, long purpose) {}
 
-    /// The key with which something was encrypted.
+    /// Identifies the data key with which a log entry or a snapshot was encrypted.
     record KeyTag(int number, Key key) {}
 
     ManagerKeys {
@@ -45,7 +48,8 @@ record ManagerKeys(NavigableMap<Integer, Key> held, int used, int settled) {
         return seal.key().equals(held.get(seal.number()));
     }
 
-    /// As in the daemon, the first of two keys with the same number counts.
+    /// Returns the keys after a step of a key rotation. As in the daemon, the first of two keys with the same
+    /// number wins.
     ManagerKeys withStep(KeyRotation.Step step, long secret) {
         return switch (step) {
             case KeyRotation.Step.Know(int id, long purpose) -> {
@@ -59,7 +63,7 @@ record ManagerKeys(NavigableMap<Integer, Key> held, int used, int settled) {
         };
     }
 
-    /// All keys of both, with the progress of the further one.
+    /// Returns the union of both key sets, with the more advanced rotation progress.
     ManagerKeys merge(ManagerKeys others) {
         NavigableMap<Integer, Key> all = new TreeMap<>(held);
         all.putAll(others.held);

@@ -10,7 +10,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// One [LeaderRequest] of a simulated manager, from the question to the answer.
+/// Executes the effects of a [LeaderRequest] for a simulated manager, until there is a response.
 final class PendingRequest {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
@@ -20,7 +20,7 @@ final class PendingRequest {
     private final int incarnation;
     private final LeaderRequest request;
     private final Consumer<Response> callback;
-    /// The number of the current effect. Results of earlier effects are ignored.
+    /// The sequence number of the current effect, by which late results of earlier effects are ignored.
     private int step;
 
     private PendingRequest(
@@ -33,7 +33,9 @@ final class PendingRequest {
         this.callback = callback;
     }
 
-    /// @param callback gets the answer, or is never called if the manager dies
+    /// Starts a request from a manager to the leader.
+    ///
+    /// @param callback the receiver of the response; never called if the requesting manager dies
     static void begin(
             SimulatedSwarm swarm, SimulatedManagerRole requester, LeaderRequest request, Consumer<Response> callback) {
         new PendingRequest(swarm, requester, request, callback).onEvent(0, new LeaderRequest.Begun());

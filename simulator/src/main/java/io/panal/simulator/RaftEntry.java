@@ -8,16 +8,22 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// One entry in a manager's copy of the log.
+/// An entry in a simulated manager's Raft log.
 ///
-/// @param term the term of the leader that wrote it
-/// @param seal the key needed to read it; empty for entries of the log's implementation
+/// @param term the term of the leader that wrote the entry
+/// @param seal the data key with which the entry is encrypted; empty for Raft's internal entries
 record RaftEntry(long term, Content content, Optional<ManagerKeys.KeyTag> seal) {
+    /// The payload of a simulated Raft log entry.
     sealed interface Content {
+        /// A log payload with a batch of changes to the cluster state.
         record Changes(Batch batch) implements Content {}
 
-        /// @param previous the previous members while they change; a majority of these must agree too
+        /// A log payload that sets the Raft membership.
+        ///
+        /// @param previous the previous members during a change (joint consensus), of which a majority must
+        ///     agree too; otherwise empty
         record Members(List<MemberId> members, List<MemberId> previous) implements Content {
+            /// Returns the current and the previous members, without duplicates.
             List<MemberId> all() {
                 return Stream.concat(members.stream(), previous.stream())
                         .distinct()
@@ -33,13 +39,17 @@ record RaftEntry(long term, Content content, Optional<ManagerKeys.KeyTag> seal) 
             }
         }
 
+        /// A log payload with a step in the rotation of the log's encryption key.
+        ///
         /// @param secret the secret of the new key that the entry announces, if any
         record Keys(KeyRotation.Step step, long secret) implements Content {}
 
+        /// An empty log payload, which a leader commits to confirm its leadership.
         record NoOp() implements Content {}
     }
 
-    /// The newest entry that names members counts, committed or not.
+    /// Returns the membership from the log's newest membership entry, committed or not. Without such an entry, the
+    /// membership is empty.
     static Content.Members members(List<RaftEntry> log) {
         int place = indexOfMembers(log);
         return place >= 0 && log.get(place).content() instanceof Content.Members named
@@ -47,7 +57,7 @@ record RaftEntry(long term, Content content, Optional<ManagerKeys.KeyTag> seal) 
                 : new Content.Members(List.of(), List.of());
     }
 
-    /// @return -1 if there is none
+    /// Returns the zero-based index of the log's newest membership entry, or -1 if there is none.
     static int indexOfMembers(List<RaftEntry> log) {
         for (int i = log.size() - 1; i >= 0; i--) {
             if (log.get(i).content() instanceof Content.Members) {

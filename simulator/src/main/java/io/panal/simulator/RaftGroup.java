@@ -15,8 +15,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/// A log of which each manager has its own copy. Leaders are elected by votes, and the classes around the real log
-/// run here too.
+/// Simulates Raft with a separate copy of the log for each manager. Leaders are elected by votes, and the daemon's
+/// own logic around the real log runs here too.
 final class RaftGroup extends SimulatedLog {
     private static final Duration SHORTEST_DELAY = Duration.ofMillis(1);
 
@@ -59,7 +59,7 @@ final class RaftGroup extends SimulatedLog {
         // Only hosts and network cause delays.
     }
 
-    /// Of several leaders, the one with the newest term; the others do not know of it yet.
+    /// Returns the ready leader with the newest term. Leaders of older terms may not have noticed that term yet.
     @Override
     Optional<SimulatedManagerRole> leader() {
         return replicas.values().stream()
@@ -94,7 +94,8 @@ final class RaftGroup extends SimulatedLog {
         return members;
     }
 
-    /// Creates a closed copy under a new name. The first one begins alone; a leader adds the others.
+    /// Creates a closed Raft member with a new member ID for a manager. The very first member founds the group
+    /// alone; a leader adds the others.
     Replica create(SimulatedManagerRole manager) {
         createdCount++;
         MemberId id = new MemberId(manager.machine().id(), Integer.toString(createdCount));
@@ -103,7 +104,9 @@ final class RaftGroup extends SimulatedLog {
         return created;
     }
 
-    /// A member has applied an entry that names the members.
+    /// Records a membership that a member has applied, if newer than the last recorded membership.
+    ///
+    /// @param length the length of the log including the membership entry
     void onMembershipApplied(int length, RaftEntry.Content.Members membership) {
         if (length > committedMembersIndex) {
             committedMembersIndex = length;
@@ -115,7 +118,9 @@ final class RaftGroup extends SimulatedLog {
         return committedMembers;
     }
 
-    /// @throws InvariantViolation if the others still need this copy
+    /// Deletes the log of a member that has left the Raft group.
+    ///
+    /// @throws InvariantViolation if the member still has a vote, or has the last copy of a committed entry
     void erase(Replica replica) {
         if (committedMembers.contains(replica.id())) {
             throw new InvariantViolation("no log with a vote is erased: %s; the log is %s".formatted(replica, this));
@@ -123,7 +128,9 @@ final class RaftGroup extends SimulatedLog {
         drop(replica);
     }
 
-    /// Takes a copy out of use, also a damaged one that still has a vote.
+    /// Takes a member's log out of use, even a damaged log whose member still has a vote.
+    ///
+    /// @throws InvariantViolation if the log is the last copy of a committed entry
     void drop(Replica replica) {
         replicas.values().remove(replica);
         int length = replica.log().committed();
@@ -156,7 +163,7 @@ final class RaftGroup extends SimulatedLog {
                 .ifPresentOrElse(replica -> replica.leaderState().confirmLeadership(callback), () -> callback.accept(false));
     }
 
-    /// The others notice that its connections end.
+    /// Stops a manager's Raft member. Reachable members notice the closed connections after a network delay.
     void close(SimulatedManagerRole manager) {
         of(manager.machine().id()).ifPresent(Replica::close);
         for (Replica other : replicas.values()) {

@@ -12,22 +12,22 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// How a leader replaces members of the log: one change at a time, and a new member counts only when it has the
-/// log.
+/// Executes Raft membership changes for a simulated leader. Only one change runs at a time, and a new member votes
+/// only after catching up with the log.
 final class Reconfiguration {
     private static final Duration CATCH_UP_TIMEOUT = Replica.ELECTION_TIMEOUT_MAX.multipliedBy(3);
     private static final MembershipChange.Failed CHANGE_IN_PROGRESS = new MembershipChange.Failed("another change is under way");
 
     private final RaftGroup replicas;
     private final Replica replica;
-    /// The future members, while they receive the log.
+    /// The desired membership while new members catch up with the log; otherwise empty.
     private List<MemberId> staged = List.of();
 
     private Instant stagedUntil = World.BEGINNING;
-    /// The newest data key that the joining node had been told of before.
+    /// The number of the newest data key that the joining node had when catching up began.
     private int joinerNewestKey;
 
-    /// The callback for the change in progress.
+    /// The callback that receives the outcome of the membership change in progress.
     private Optional<Consumer<MembershipChange.Event>> pendingCallback = Optional.empty();
 
     Reconfiguration(RaftGroup replicas, Replica replica) {
@@ -39,7 +39,7 @@ final class Reconfiguration {
         return staged;
     }
 
-    /// The newest data key that the joining node knows.
+    /// Returns the number of the joining node's newest data key, or `Integer.MAX_VALUE` if no node is joining.
     int joinerNewestKey() {
         return staged.isEmpty() ? Integer.MAX_VALUE : joinerNewestKey;
     }
@@ -49,13 +49,15 @@ final class Reconfiguration {
         pendingCallback = Optional.empty();
     }
 
-    /// The leadership is lost.
+    /// Fails the membership change in progress, because this manager no longer leads.
+    ///
+    /// @param next the next leader, if known
     void onLeadershipLost(Optional<Id<Node>> next) {
         staged = List.of();
         respond(new MembershipChange.NotLeader(next));
     }
 
-    /// Makes a change while this manager leads.
+    /// Runs a membership change while this manager leads, and passes the outcome to `done`.
     void execute(MembershipChange change, Consumer<MembershipChange.Event> done) {
         onEvent(change, new MembershipChange.PauseEnded(), done);
     }
@@ -71,6 +73,7 @@ final class Reconfiguration {
         }
     }
 
+    /// Returns an event with the current members, or with a failure if the membership is not stable.
     private MembershipChange.Event readMembership() {
         if (replica.log().isMembershipStable()) {
             return new MembershipChange.MembersListed(replica.members());
@@ -97,6 +100,8 @@ final class Reconfiguration {
                 >= replica.log().committed();
     }
 
+    /// Replicates the log to the joining members, and retries the change after a tick. Fails if a joining member
+    /// lacks a data key or does not catch up in time.
     private void stage(List<MemberId> present, List<MemberId> desired, Consumer<MembershipChange.Event> callback) {
         if (!staged.equals(desired)) {
             stagedUntil = replica.now().plus(CATCH_UP_TIMEOUT);
@@ -118,7 +123,8 @@ final class Reconfiguration {
         });
     }
 
-    /// The newest data key that all of these joining nodes know.
+    /// Returns the number of the newest data key that all joining nodes have, or `Integer.MAX_VALUE` if all are
+    /// members already.
     private int newestKeyOf(List<MemberId> joining) {
         return joining.stream()
                 .filter(member -> !replica.members().contains(member))
@@ -128,8 +134,8 @@ final class Reconfiguration {
                 .orElse(Integer.MAX_VALUE);
     }
 
-    /// A change has two entries. After the second, former members no longer count, and the requester gets its
-    /// answer.
+    /// Advances a membership change, which takes two log entries. After the joint entry, appends the final entry.
+    /// After the final entry, previous members no longer count, and the requester gets the response.
     void onMembershipApplied(RaftEntry.Content.Members membership) {
         if (membership.previous().isEmpty()) {
             respond(new MembershipChange.Done());

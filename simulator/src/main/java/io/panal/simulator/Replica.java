@@ -11,10 +11,10 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Predicate;
 
-/// One manager's copy of the log, with the behaviour of Apache Ratis 3.3.0: a term, a vote, and entries from a
+/// Simulates a manager's Raft member with the behaviour of Apache Ratis 3.3.0: a term, a vote, and entries from a
 /// leader.
 ///
-/// It uses the daemon's timeouts (`RatisSettings`). [SimulatedCandidate] decides when it stands for election.
+/// Uses the daemon's timeouts (`RatisSettings`). [SimulatedCandidate] decides when the member starts an election.
 final class Replica {
     static final Duration TICK = Duration.ofMillis(100);
     static final Duration ELECTION_TIMEOUT_MIN = Duration.ofSeconds(5);
@@ -38,7 +38,7 @@ final class Replica {
     private Instant lastLeaderContactAt = World.BEGINNING;
     private boolean isOpen;
 
-    /// Counts how often it was closed.
+    /// Counts how often this member was closed, so that timers from before a close are ignored.
     private int epoch;
 
     private boolean wasMember;
@@ -120,7 +120,7 @@ final class Replica {
         return leader.isPresent() && role != Role.LEADER ? Duration.between(lastLeaderContactAt, world.now()) : Duration.ZERO;
     }
 
-    /// All members, including those that are joining or leaving.
+    /// Returns all Raft members, including joining and leaving members.
     List<MemberId> members() {
         return log.members().all();
     }
@@ -129,7 +129,7 @@ final class Replica {
         return log.members().isMajority(agrees);
     }
 
-    /// The daemon starts with what is on its disk.
+    /// Starts this member as a follower from the state on disk, as at the daemon's start.
     void open() {
         isOpen = true;
         wasMember = false;
@@ -146,7 +146,8 @@ final class Replica {
         return isOpen;
     }
 
-    /// Whether its log has not listed it for a while.
+    /// Returns whether this member was once listed in its own log, and has been missing from the membership for
+    /// [#REMOVED_AFTER].
     boolean isRemoved() {
         return missingSince.isBefore(world.now().minus(REMOVED_AFTER));
     }
@@ -160,7 +161,7 @@ final class Replica {
         admission.reset();
     }
 
-    /// Runs only until this member is closed.
+    /// Runs an action after a delay, unless this member is closed in the meantime.
     void schedule(Duration delay, Runnable action) {
         int scheduledEpoch = epoch;
         world.schedule(delay, () -> {
@@ -170,7 +171,7 @@ final class Replica {
         });
     }
 
-    /// Runs when the disk has written everything so far.
+    /// Runs an action once the simulated disk has written all data so far.
     void afterFsync(Runnable action) {
         schedule(Duration.ofMillis(2).multipliedBy(manager.machine().slowness()), action);
     }
@@ -190,7 +191,8 @@ final class Replica {
         missingSince = isMissing ? (missingSince.equals(Instant.MAX) ? world.now() : missingSince) : Instant.MAX;
     }
 
-    /// A new term, or a new leader in this term.
+    /// Makes this member a follower and resets the election timer, for a newer term or for a leader of the current
+    /// term.
     void becomeFollower(long newTerm, Optional<Id<Node>> newLeader) {
         if (newTerm > term) {
             term = newTerm;
@@ -208,7 +210,10 @@ final class Replica {
         leader = leader.filter(node -> role == Role.LEADER || !node.equals(lostLeader));
     }
 
-    /// Stands for election: first asks whether it would be elected, unless it has already begun another term.
+    /// Makes this member a candidate for election.
+    ///
+    /// @param startsTerm whether to begin a new term and vote for itself; false for the pre-vote, which only asks
+    ///     whether the member would be elected
     void becomeCandidate(boolean startsTerm) {
         role = Role.CANDIDATE;
         leader = Optional.empty();
@@ -229,7 +234,9 @@ final class Replica {
         return new SimulatedCandidate.Vote(term, isGranted);
     }
 
-    /// @return whether this member gives its vote, or would give it
+    /// Decides on a request for a vote or a pre-vote, and records the term and the vote of a real election.
+    ///
+    /// @return whether this member grants the vote, or would do so
     private boolean decideVote(SimulatedCandidate.VoteRequest ballot) {
         boolean isMember = members().contains(ballot.candidate());
         boolean isPreVote = ballot.isPreVote();

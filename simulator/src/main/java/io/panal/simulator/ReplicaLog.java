@@ -8,14 +8,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/// A manager's copy of the log on disk, with the number of committed entries and of those in its state.
+/// A simulated manager's Raft log on disk, with the numbers of committed and of applied entries.
 final class ReplicaLog {
     private final RaftGroup replicas;
     private final Replica replica;
     private final List<RaftEntry> entries = new ArrayList<>();
     private int committed;
     private int applied;
-    /// The number of applied entries that change the state.
+    /// The number of applied entries that contain a batch of changes to the cluster state.
     private int batches;
 
     ReplicaLog(RaftGroup replicas, Replica replica) {
@@ -23,7 +23,7 @@ final class ReplicaLog {
         this.replica = replica;
     }
 
-    /// A log begins with its first members.
+    /// Initializes the log of a new swarm with a committed entry that lists the first members.
     void bootstrap(List<MemberId> founders) {
         entries.add(new RaftEntry(0, new RaftEntry.Content.Members(founders, List.of()), Optional.empty()));
         committed = 1;
@@ -42,11 +42,12 @@ final class ReplicaLog {
         return applied;
     }
 
+    /// Returns the number of applied entries that contain a batch of changes to the cluster state.
     int batches() {
         return batches;
     }
 
-    /// The term of the last of this many entries; 0 for none.
+    /// Returns the Raft term of the last of the first `length` entries, or 0 if `length` is 0.
     long termOf(int length) {
         return length == 0 ? 0 : entries.get(length - 1).term();
     }
@@ -59,17 +60,17 @@ final class ReplicaLog {
         return List.copyOf(entries.subList(from, until));
     }
 
-    /// The current members.
+    /// Returns the current Raft membership: the newest membership entry, committed or not.
     RaftEntry.Content.Members members() {
         return RaftEntry.members(entries);
     }
 
-    /// The number of entries before the one that names the members; -1 without one.
+    /// Returns the zero-based index of the newest membership entry, or -1 if there is none.
     int indexOfMembers() {
         return RaftEntry.indexOfMembers(entries);
     }
 
-    /// Whether the current members are committed, and no change of them is in progress.
+    /// Returns whether the current membership is committed, and no membership change is in progress.
     boolean isMembershipStable() {
         int place = indexOfMembers();
         return place >= 0 && place < committed && members().previous().isEmpty();
@@ -79,9 +80,11 @@ final class ReplicaLog {
         entries.add(entry);
     }
 
-    /// Replaces uncommitted entries by a leader's.
+    /// Appends a leader's entries, after installing the request's snapshot if needed. Replaces conflicting
+    /// uncommitted entries.
     ///
-    /// @return the number of entries that now match the leader's; empty if some before these are missing
+    /// @return the number of entries that now match the leader's log; empty if the preceding entries are missing
+    ///     or differ
     /// @throws InvariantViolation if the leader lacks a committed entry
     OptionalInt appendFromLeader(AppendRequest request) {
         request.snapshot().filter(snapshot -> snapshot.length() > committed).ifPresent(this::install);
@@ -110,7 +113,8 @@ final class ReplicaLog {
         entries.subList(index, entries.size()).clear();
     }
 
-    /// Later entries stay if they match, because other members may count on them.
+    /// Installs a snapshot from the leader, and advances the manager's state accordingly. Later entries stay if
+    /// the log matches the snapshot, because other members may rely on these entries.
     private void install(LogEncryption.Snapshot snapshot) {
         replica.encryption().install(snapshot, between(applied, entries.size()));
         int length = snapshot.length();
@@ -126,7 +130,7 @@ final class ReplicaLog {
         notifyMembershipChange(RaftEntry.members(snapshot.entries()));
     }
 
-    /// The leader says that this many entries are committed.
+    /// Marks the first `length` entries as committed, and applies the new entries.
     void commit(int length) {
         committed = length;
         applyCommitted();

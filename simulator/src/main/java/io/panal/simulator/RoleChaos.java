@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/// Promotions and demotions from a seed, with partitions, full disks, damaged logs, wrong clocks, and a crash
-/// after any step of a node. [RaftGroup] checks each erased log.
+/// Runs a randomized test of promotions and demotions from a seed, with partitions, full disks, damaged logs,
+/// wrong clocks, and a crash after any step of a node. [RaftGroup] checks each erased log.
 public final class RoleChaos {
     private static final Duration AGREEMENT_TIMEOUT = Duration.ofSeconds(30);
     private static final int CRASHES_PER_MILLE = 120;
@@ -27,8 +27,12 @@ public final class RoleChaos {
         swarm = SimulatedSwarm.withRaft(world, managers, 5 - managers);
     }
 
-    /// @return the events in their order
-    /// @throws InvariantViolation with the last events
+    /// Runs random role changes and faults on five nodes, and checks that the swarm then agrees on each node's
+    /// role and keeps the quorum.
+    ///
+    /// @param steps the number of random steps
+    /// @return the descriptions of all events, in order
+    /// @throws InvariantViolation with the last events, if a check fails
     public static List<String> run(long seed, int steps) {
         var chaos = new RoleChaos(seed);
         try {
@@ -136,7 +140,10 @@ public final class RoleChaos {
         }
     }
 
-    /// A node whose certificate comes from a wrong clock may ask for a token. Its user brings it at once.
+    /// Ends all faults, and checks that all records of each node's role agree after 30 s.
+    ///
+    /// A node whose certificate was issued under a wrong clock may need a join token, which the simulated user
+    /// supplies at once.
     private void healAndAwaitAgreement() {
         swarm.members().forEach(member -> member.afterEachStep(_ -> {}));
         heal();
@@ -155,7 +162,8 @@ public final class RoleChaos {
         }
     }
 
-    /// The first commands come before the leader has missed a heartbeat.
+    /// Fails a minority of the managers, changes roles at random, and checks that the quorum survives. The first
+    /// commands arrive before the leader has missed a heartbeat.
     private void checkRoleChangesKeepQuorum() {
         for (SimulatedMachine machine : new MajorityInvariant(swarm).minority(random.nextInt(4))) {
             recordEvent("fail", machine);

@@ -18,10 +18,11 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/// The replicated log from its users' point of view: one leader for each term, entries committed by a majority, and
-/// applied by all in order.
+/// Simulates only the guarantees of Raft, with a single log that all managers share: one leader for each term, and
+/// entries that a majority commits and all managers apply in order.
 ///
-/// If a leader loses its leadership, the next one may or may not commit its last proposal, before anything else.
+/// After a change of leader, the new leader may or may not commit the previous leader's last proposal, before
+/// anything else.
 final class SharedLog extends SimulatedLog {
     private static final Duration TICK = Duration.ofMillis(100);
     private static final int TICKS_PER_MEMBERSHIP_REPORT = 10;
@@ -36,6 +37,10 @@ final class SharedLog extends SimulatedLog {
     private long ticks;
     private boolean isFaultFree = true;
 
+    /// A batch that a leader has proposed, and that is not yet committed or lost.
+    ///
+    /// @param incarnation the incarnation of the proposer's daemon
+    /// @param number the proposer's sequence number, which the resulting event repeats
     private record Proposal(SimulatedManagerRole proposer, int incarnation, long term, long number, Batch changes) {}
 
     SharedLog(World world, SimulatedNetwork network) {
@@ -92,7 +97,8 @@ final class SharedLog extends SimulatedLog {
         });
     }
 
-    /// Starts a new swarm with one member and that member's entries.
+    /// Restarts the log with a surviving manager as the only member, and discards the entries that the survivor
+    /// has not applied.
     void forceNewCluster(SimulatedManagerRole survivor) {
         leader.ifPresent(SimulatedManagerRole::onLeadershipLost);
         leader = Optional.empty();
@@ -118,7 +124,7 @@ final class SharedLog extends SimulatedLog {
     void propose(SimulatedManagerRole proposer, long inTerm, long number, Batch changes) {
         var proposal = new Proposal(proposer, proposer.machine().incarnation(), inTerm, number, changes);
         if (inTerm == term) {
-            // Entries of a former leader that does not know of the new one are overwritten.
+            // A proposal of an older term is dropped, because the new leader overwrites such entries.
             pendingProposals.add(proposal);
         }
         Duration disk = Duration.ofMillis(2).multipliedBy(proposer.machine().slowness());
@@ -134,13 +140,15 @@ final class SharedLog extends SimulatedLog {
         return batch.changes().isEmpty() && !view().tasksFenced().isEmpty();
     }
 
+    /// Commits a proposal once the leader reaches a majority. With faults, the leader sometimes gets a timeout,
+    /// whether or not the batch was committed.
     private void tryCommit(Proposal proposal) {
         boolean leads = leader.filter(proposal.proposer()::equals).isPresent() && proposal.term() == term;
         if (!pendingProposals.contains(proposal) || !leads) {
             return;
         }
         if (!hasMajority(proposal.proposer())) {
-            // It tries again until it learns that it is no longer the leader.
+            // The proposer retries until deposed.
             world.schedule(TICK, () -> tryCommit(proposal));
             return;
         }
@@ -166,7 +174,7 @@ final class SharedLog extends SimulatedLog {
         }
     }
 
-    /// Sends the followers their missing entries.
+    /// Makes each reachable follower apply the missing entries, after a network delay.
     private void replicate() {
         leader.ifPresent(from -> {
             for (SimulatedManagerRole manager : List.copyOf(voters)) {
@@ -191,11 +199,13 @@ final class SharedLog extends SimulatedLog {
         return reached * 2 > voters.size();
     }
 
+    /// Deposes leaders without a quorum, replicates entries, and elects a leader after a random timeout if there
+    /// is none.
     private void tick() {
         world.schedule(TICK, this::tick);
         for (SimulatedManagerRole manager : voters) {
             if (manager.isLeading() && !mayLead(manager)) {
-                // It notices this after its own timeout.
+                // A leader notices the loss of the quorum only after a timeout.
                 world.schedule(world.randomDuration(200, 2_000), () -> stepDown(manager));
             }
         }

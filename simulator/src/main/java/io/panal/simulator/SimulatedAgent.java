@@ -25,7 +25,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// A machine's part that runs tasks: its agent, its containers, and its connection to the leader.
+/// Simulates the worker side of a machine's daemon: runs the real [Agent] with simulated containers, volumes and a
+/// connection to the leader.
 final class SimulatedAgent {
     private static final Duration INITIAL_HEARTBEAT_PERIOD = Duration.ofSeconds(5);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
@@ -46,19 +47,21 @@ final class SimulatedAgent {
     private Node.TlsInfo tls = new Node.TlsInfo("", "", "");
     private Membership.Report report = new Membership.Report("", Optional.empty(), Optional.empty(), "", "");
     private Consumer<Membership.Orders> membershipListener = _ -> {};
-    /// What a hung agent does when it goes on.
+    /// The deferred actions of a hung agent, which run when the agent resumes; empty while the agent is not hung.
     private Optional<List<Runnable>> backlog = Optional.empty();
 
     private boolean isRenewing;
 
-    /// The announcement of a stop, which each new session repeats.
+    /// The message that announced the daemon's planned stop, which each new session repeats.
     private Optional<Upward> stopAnnouncement = Optional.empty();
 
     private boolean isStopConfirmed;
     private long timerGeneration;
     private Duration skew = Duration.ZERO;
 
-    /// @param managers the managers which the agent may contact
+    /// Creates a machine's agent, which stays idle until started.
+    ///
+    /// @param managers the source of the managers that the agent may contact
     SimulatedAgent(
             World world,
             SimulatedNetwork network,
@@ -97,7 +100,7 @@ final class SimulatedAgent {
         membershipListener = receiver;
     }
 
-    /// Tells the leader if the report is new.
+    /// Sends the node's Raft log ID and manager address to the leader, if changed and no stop has been announced.
     void reportMembership(Optional<Membership.LogId> log, String managerAddress) {
         var next = new Membership.Report(machine.name(), Optional.empty(), log, managerAddress, "")
                 .withConditions(report.conditions());
@@ -107,15 +110,16 @@ final class SimulatedAgent {
         }
     }
 
-    /// Tells the leader what the host's checks have found.
+    /// Sends the results of the host's health checks to the leader.
     void reportConditions(List<Condition> conditions) {
         report = report.withConditions(conditions);
         link.ifPresent(open -> open.sendToManager(new Upward.OfMembership(report.withHostChecks(hostChecks))));
     }
 
-    /// Announces a stop, and runs the world until the leader has confirmed it, as long as the daemon would wait.
+    /// Announces a planned stop, and runs the simulation until the leader confirms, or until the real daemon would
+    /// give up.
     ///
-    /// @return whether the leader has confirmed it
+    /// @return whether the leader has confirmed the stop
     boolean announceStop(Upward announcement) {
         stopAnnouncement = Optional.of(announcement);
         link.ifPresent(open -> open.sendToManager(announcement));
@@ -131,7 +135,7 @@ final class SimulatedAgent {
         return true;
     }
 
-    /// Compares the state with the host's containers, then looks for a manager.
+    /// Starts the agent: passes the host's existing containers to the [Agent], and then looks for the leader.
     void onDaemonStart() {
         onEvent(new AgentEvent.Found(containers.listContainers()));
         seekLeader();
@@ -152,7 +156,8 @@ final class SimulatedAgent {
         isSeekingLeader = false;
     }
 
-    /// The agent does nothing for a while, and then goes on with its old messages.
+    /// Suspends the agent for a time. Afterwards, the agent handles the stale messages and timers that have queued
+    /// up.
     void hang(Duration time) {
         if (backlog.isPresent() || !machine.isUp()) {
             return;
@@ -172,6 +177,7 @@ final class SimulatedAgent {
         return backlog.isPresent();
     }
 
+    /// Runs an action now, or queues the action while the agent is hung.
     private void runOrDefer(Runnable action) {
         backlog.ifPresentOrElse(waiting -> waiting.add(action), action);
     }
@@ -188,6 +194,7 @@ final class SimulatedAgent {
         }
     }
 
+    /// Asks random managers for the leader until a connection is open.
     private void seekLeader() {
         if (link.isPresent() || isSeekingLeader) {
             return;
@@ -203,7 +210,7 @@ final class SimulatedAgent {
         });
     }
 
-    /// The leader, as the asked manager knows it.
+    /// Returns the leader according to a manager, or empty if that manager is unreachable or has no leader.
     private Optional<SimulatedManagerRole> queryLeader(SimulatedManagerRole manager) {
         return network.reaches(machine, manager.machine()) ? manager.knownLeader() : Optional.empty();
     }
@@ -244,6 +251,7 @@ final class SimulatedAgent {
         }
     }
 
+    /// Runs an action after a delay, unless the daemon has exited by then. A hung agent defers the action.
     private void schedule(Duration delay, Runnable action) {
         int incarnation = machine.incarnation();
         world.schedule(delay, () -> {
@@ -288,7 +296,8 @@ final class SimulatedAgent {
         applyTrust(assignments.trust());
     }
 
-    /// Uses another certificate or trusts another authority from now on, and reports this in a new session.
+    /// Switches to the certificate issuer or the root CAs that the leader has ordered, and reconnects to report
+    /// the change in a new session.
     private void applyTrust(Assignments.Trust desired) {
         boolean isIssuerChanged = !desired.issuer().equals(tls.certIssuerPublicKey());
         Node.TlsInfo next =
@@ -315,6 +324,7 @@ final class SimulatedAgent {
         });
     }
 
+    /// Passes an event to the [Agent], executes the effects, and schedules the next wake-up.
     private void onEvent(AgentEvent event) {
         Duration jump = machine.skew().minus(skew);
         skew = machine.skew();

@@ -14,10 +14,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/// Decides when a simulated manager stands for election: when [Candidacy] says so, or after the log's own timeout.
+/// Runs the Raft elections of a simulated manager. An election starts when [Candidacy] requests it, or after
+/// Raft's own election timeout.
 final class SimulatedCandidate {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
     private static final Duration RESPONSE_TIMEOUT = Duration.ofMillis(300);
+    /// The time after the start at which a member notifies the other members that it is up.
     private static final Duration GREETING_DELAY = Duration.ofMillis(1_500);
 
     private final RaftGroup replicas;
@@ -30,10 +32,16 @@ final class SimulatedCandidate {
     private int currentRound;
     private long timerGeneration;
 
-    /// Requests a vote, or asks whether it would be given.
+    /// A simulated Raft RequestVote message.
+    ///
+    /// @param isPreVote whether the candidate only asks if the vote would be granted
+    /// @param lastTerm the term of the candidate's last log entry
+    /// @param length the length of the candidate's log
     record VoteRequest(MemberId candidate, boolean isPreVote, long term, long lastTerm, int length) {}
 
-    /// @param term the term of the answering member
+    /// A member's response to a request for a vote or a pre-vote.
+    ///
+    /// @param term the term of the responding member
     record Vote(long term, boolean isGranted) {}
 
     SimulatedCandidate(RaftGroup replicas, Replica replica) {
@@ -63,12 +71,14 @@ final class SimulatedCandidate {
                                                 .onGreeting(replica.id().node())))));
     }
 
-    /// The log's timeout without a leader.
+    /// Returns the randomized time without contact to a leader after which Raft starts an election.
     Duration electionTimeout() {
         return electionTimeout;
     }
 
-    /// @param hasTimedOut whether the log's timeout has passed
+    /// Starts an election after a timeout, and otherwise passes the Raft state to [Candidacy] once a second.
+    ///
+    /// @param hasTimedOut whether the election timeout has passed
     void tick(boolean hasTimedOut) {
         if (hasTimedOut) {
             startElection(false);
@@ -160,7 +170,9 @@ final class SimulatedCandidate {
                 () -> onEvent(new Candidacy.LeaderProbed(node, response)));
     }
 
-    /// @param skipsPreVote whether to request votes at once
+    /// Starts an election, if this member is a running follower with a vote.
+    ///
+    /// @param skipsPreVote whether to request real votes at once
     void startElection(boolean skipsPreVote) {
         if (!replica.isOpen()
                 || replica.role() != Role.FOLLOWER
@@ -232,6 +244,8 @@ final class SimulatedCandidate {
         }
     }
 
+    /// Ends an election round once a majority is reached or impossible. A won pre-vote starts the real vote, and a
+    /// won vote makes this member the leader.
     private void tallyVotes(int round, VoteRequest ballot, Set<MemberId> supporters, Set<MemberId> respondents) {
         if (!isRoundCurrent(round, ballot)) {
             return;

@@ -21,11 +21,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/// A machine's containers and the work on them. They survive the daemon's end, but not a power loss.
+/// Simulates a machine's container runtime, which executes the agent's effects. Containers survive an exit of the
+/// daemon, but not a power loss.
 final class SimulatedContainers {
     private static final int KILLED_EXIT_CODE = 137;
     private static final int POWER_LOSS_EXIT_CODE = 255;
-    /// Linux's range for automatically chosen ports.
+    /// The start of Linux's default range of ephemeral ports.
     private static final int FIRST_EPHEMERAL_PORT = 32_768;
 
     private static final int EPHEMERAL_PORT_COUNT = 28_232;
@@ -45,6 +46,9 @@ final class SimulatedContainers {
     private long kernelGeneration;
     private long lastPid = 1000;
 
+    /// The state of a task's simulated container.
+    ///
+    /// @param pid the PID, or 0 without a process
     private record Container(Assignment order, String id, Condition condition, long pid, int exitCode) {
         Container withState(Condition next, long process, int code) {
             return new Container(order, id, next, process, code);
@@ -54,7 +58,8 @@ final class SimulatedContainers {
             return condition == Condition.WARMING || condition == Condition.RUNNING || condition == Condition.UNHEALTHY;
         }
 
-        /// Ports without a number get their own.
+        /// Returns the container's host-mode ports, with an ephemeral port for each port that has no published
+        /// number.
         List<PortConfig> ports() {
             return order.hostPorts().stream()
                     .map(port -> port.publishedPort() == 0
@@ -69,7 +74,9 @@ final class SimulatedContainers {
         }
     }
 
-    /// @param listener gets the results of the work
+    /// Creates a runtime without containers.
+    ///
+    /// @param listener the receiver of the effects' results and of container events
     SimulatedContainers(
             World world,
             SimulatedMachine machine,
@@ -90,7 +97,7 @@ final class SimulatedContainers {
         return fence;
     }
 
-    /// What a new daemon finds.
+    /// Returns all existing containers, as a newly started daemon finds them.
     List<AgentEvent.FoundTask> listContainers() {
         List<AgentEvent.FoundTask> found = new ArrayList<>();
         containers.forEach((task, container) -> found.add(new AgentEvent.FoundTask(
@@ -103,7 +110,7 @@ final class SimulatedContainers {
         return found;
     }
 
-    /// Tasks with running containers.
+    /// Returns the IDs of the tasks whose containers are running on this machine.
     List<Id<Task>> runningTasks() {
         return containers.entrySet().stream()
                 .filter(entry -> entry.getValue().isRunning())
@@ -111,12 +118,13 @@ final class SimulatedContainers {
                 .toList();
     }
 
-    /// Tasks that were ever asked to stop.
+    /// Returns the IDs of all tasks that the agent has ever tried to stop.
     Set<Id<Task>> stopRequests() {
         return Collections.unmodifiableSet(stopRequests);
     }
 
-    /// The machine loses its power.
+    /// Simulates a power loss: all running containers end with exit code 255, and the kernel's network state is
+    /// lost.
     void losePower() {
         runningTasks().forEach(fenceInvariant::onTaskEnded);
         containers.keySet().forEach(volumes::onTaskEnded);
@@ -125,7 +133,7 @@ final class SimulatedContainers {
                 (_, container) -> container.isRunning() ? container.withState(Condition.EXITED, 0, POWER_LOSS_EXIT_CODE) : container);
     }
 
-    /// A container's process ends unexpectedly.
+    /// Ends a task's container unexpectedly with exit code 137, if running on this machine.
     void kill(Id<Task> task) {
         exit(task, KILLED_EXIT_CODE);
     }
@@ -185,12 +193,12 @@ final class SimulatedContainers {
         notifyAgent(new AgentEvent.Connected(session, generation));
     }
 
-    /// The network configuration in the kernel.
+    /// Returns the network configuration that was last applied to this machine's kernel.
     NetworkOrders appliedNetwork() {
         return appliedNetwork;
     }
 
-    /// Whether new connections from this machine can reach the address.
+    /// Returns whether this machine's load balancer sends new connections to a task's IP address.
     boolean sendsTo(String ip) {
         return appliedNetwork.overlays().stream()
                 .flatMap(overlay -> overlay.services().stream())
@@ -198,6 +206,7 @@ final class SimulatedContainers {
                 .anyMatch(backend -> backend.ip().equals(ip));
     }
 
+    /// Runs an action after a delay that grows with the machine's slowness, unless the daemon has exited by then.
     private void scheduleWork(Duration baseDelay, Runnable action) {
         int incarnation = machine.incarnation();
         world.scheduleWork(baseDelay.multipliedBy(machine.slowness()), () -> {
@@ -278,7 +287,7 @@ final class SimulatedContainers {
         images.exitOf(container.image()).ifPresent(end -> world.schedule(end.after(), () -> exit(task, end.code())));
     }
 
-    /// A health check succeeds or fails.
+    /// Applies the result of a health check to a running container, and notifies the agent of a change.
     private void reportHealth(Id<Task> task, Condition result) {
         Container container = containers.get(task);
         if (container != null && container.isRunning() && container.condition() != result) {

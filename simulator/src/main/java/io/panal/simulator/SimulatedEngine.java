@@ -23,8 +23,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/// The Engine API of one simulated machine, for the command line. Each request runs the simulation until it is
-/// answered.
+/// Serves the Engine API of a simulated machine to the command line. Each request runs the simulation until there
+/// is a response.
 final class SimulatedEngine implements EngineTransport {
     private static final String API_VERSION = "1.41";
     private static final Pattern VERSION_PREFIX = Pattern.compile("^/v\\d+\\.\\d+");
@@ -111,7 +111,8 @@ final class SimulatedEngine implements EngineTransport {
         return Map.of("Name", machine.name(), "Swarm", swarmInfo);
     }
 
-    /// The digest from the image's registry.
+    /// Responds to `GET /distribution/NAME/json` with the image's simulated digest, or with status 404 if the pull
+    /// is scripted to fail.
     private Response inspectDistribution(String name) {
         String image = name.substring(0, Math.max(0, name.lastIndexOf("/json")));
         return swarm.images()

@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// A machine's leases, and the watcher that ends their tasks with or without a daemon.
+/// Holds the fencing leases of a simulated machine, and runs the watcher that kills a task when the lease expires,
+/// with or without a daemon.
 final class SimulatedFence {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
@@ -28,14 +29,16 @@ final class SimulatedFence {
         return leases;
     }
 
-    /// The next daemon knows only the watcher's files, which a power cut deletes.
+    /// Resets the leases to the state that the next daemon reads from the watcher's files. A power loss deletes
+    /// these files.
     void onDaemonExit() {
         Map<Id<Task>, NodeLeases.Lease> files = machine.hasPower() ? leases.all() : Map.of();
         leases = new NodeLeases();
         files.forEach((task, lease) -> leases.adopt(task, lease.fence(), lease.end()));
     }
 
-    /// Runs the watcher as long as there are leases.
+    /// Starts the watcher, which kills tasks with expired leases, and polls as long as any lease exists.
+    /// Idempotent.
     void watch() {
         if (isWatching || leases.all().isEmpty()) {
             return;

@@ -7,7 +7,7 @@ import io.panal.core.model.Node;
 import java.util.List;
 import java.util.function.Supplier;
 
-/// Keys without cryptography: unique names.
+/// Creates fake CA keys, join tokens and unlock keys from unique names, without cryptography.
 record SimulatedKeys(Supplier<String> freshName) implements KeyMaker {
     static final String SUBJECT = "CN=swarm-ca";
 

@@ -8,7 +8,8 @@ import io.panal.core.codec.Codec;
 import java.time.Duration;
 import java.time.Instant;
 
-/// An agent's connection to the leader. Messages arrive in order, and the connection may break at any time.
+/// Simulates an agent's connection to the leader. Messages arrive in order, and the connection may break at any
+/// time.
 final class SimulatedLink {
     private final World world;
     private final SimulatedNetwork network;
@@ -101,7 +102,7 @@ final class SimulatedLink {
         return manager.machine().isRunningIncarnation(managerIncarnation);
     }
 
-    /// One side closes the connection; the other learns of it soon.
+    /// Closes the connection cleanly. Both sides are notified after a network delay.
     void close() {
         if (isOpen) {
             isOpen = false;
@@ -109,7 +110,8 @@ final class SimulatedLink {
         }
     }
 
-    /// The connection is interrupted; each side notices this after its own timeout.
+    /// Breaks the connection silently. No more messages arrive, and both sides notice after a random timeout of up
+    /// to 8 s.
     void cut() {
         if (isOpen && !isCut) {
             isCut = true;

@@ -18,8 +18,8 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// The managers' log and all entries ever committed to it. Each entry must obey the [Invariants], and lead all managers
-/// to the same state.
+/// Simulates the managers' replicated log, and keeps all batches that were ever committed. Each batch must obey
+/// the [Invariants], and lead all managers to the same state.
 abstract class SimulatedLog {
     private final Invariants invariants = new Invariants();
     private final List<CommittedBatch> entries = new ArrayList<>();
@@ -29,33 +29,37 @@ abstract class SimulatedLog {
 
     abstract void start();
 
-    /// Without faults, the first manager in order is elected, and the log has no delays.
+    /// Turns the log's own random faults off or on. Without faults, the first manager by name is elected, and the
+    /// log has no delays.
     abstract void setFaultFree(boolean faultFree);
 
-    /// The leader, even if no manager knows it.
+    /// Returns the actual leader, even if no manager has learnt of the leader yet.
     abstract Optional<SimulatedManagerRole> leader();
 
-    /// The leader, as far as one manager knows.
+    /// Returns the leader from the viewpoint of a particular manager, which may be stale.
     abstract Optional<SimulatedManagerRole> leaderSeenBy(SimulatedManagerRole observer);
 
-    /// Makes another manager the leader without a fault.
+    /// Makes another manager the leader, without any fault.
     abstract void transferLeadership();
 
     abstract NavigableSet<Id<Node>> members();
 
-    /// The members as a manager's engine has them.
+    /// Returns the voting members and their reachability, as the leader's Raft engine reports them.
     abstract Voters voters(SimulatedManagerRole leader);
 
-    /// Carries out an order of the leader, and answers it later.
+    /// Executes a leader's roll call, membership change or leadership transfer. The leader gets the result later,
+    /// as an event.
     abstract void executeMembershipEffect(SimulatedManagerRole leader, ManagerEffect.OfMembers order);
 
+    /// Proposes a batch for commit. The proposer gets the outcome as an event with the same `number`.
     abstract void propose(SimulatedManagerRole proposer, long inTerm, long number, Batch changes);
 
-    /// Whether the manager is the leader at this moment, and its state contains everything that was acknowledged
-    /// before.
+    /// Checks for a linearizable read that the manager is the leader at this moment, and has applied every
+    /// acknowledged write. Passes the result to the callback.
     abstract void confirmLeadership(SimulatedManagerRole leader, Consumer<Boolean> callback);
 
-    /// Differences between the members and the state's managers.
+    /// Returns a message for each way in which the log's members have not yet converged to the cluster state;
+    /// empty if all have.
     List<String> findDifferences() {
         return List.of();
     }
@@ -70,7 +74,7 @@ abstract class SimulatedLog {
         return machine.measure(Duration.between(proposedAt, now));
     }
 
-    /// The newest committed state.
+    /// Returns the newest committed cluster state.
     final View view() {
         return view;
     }
@@ -83,7 +87,9 @@ abstract class SimulatedLog {
         return entries.get(index).decoded();
     }
 
-    /// @throws InvariantViolation if a manager's state after an entry differs from the others'
+    /// Checks the digest of a manager's state after the entry at `index`.
+    ///
+    /// @throws InvariantViolation if the state differs from the other managers' state
     final void checkDigest(SimulatedManagerRole manager, int index, long digest) {
         if (digests.get(index) != digest) {
             throw new InvariantViolation("all managers have the same state after the same entry: %s differs at %d"
@@ -91,7 +97,7 @@ abstract class SimulatedLog {
         }
     }
 
-    /// A digest of an entry's change and of all previous ones.
+    /// Returns a running checksum that covers the objects that a batch has changed, and all previous batches.
     static long digest(long previous, Batch batch, View after) {
         long digest = previous;
         for (Change change : batch.changes()) {
@@ -106,7 +112,9 @@ abstract class SimulatedLog {
         return digest * 31 + after.version();
     }
 
-    /// @param decoded what the managers read from its bytes
+    /// A committed batch, before and after serialization.
+    ///
+    /// @param decoded the batch that the managers parse from the serialized bytes
     private record CommittedBatch(Batch proposed, Batch decoded) {}
 
     final void commit(Batch changes) {
@@ -118,7 +126,10 @@ abstract class SimulatedLog {
         view = after;
     }
 
-    /// @throws InvariantViolation if another entry was committed at this position
+    /// Commits a batch at the end of the log, or verifies a batch that another manager has already committed at
+    /// `index`.
+    ///
+    /// @throws InvariantViolation if a different batch was committed at this index
     final void commit(int index, Batch changes) {
         if (index == entries.size()) {
             commit(changes);

@@ -9,7 +9,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// The callers that a member of the log accepts, as [LogAdmission] decides. A certificate outlives a membership.
+/// Admits or drops the Raft calls to a simulated member, as [LogAdmission] decides. A valid certificate does not
+/// suffice, because a certificate outlives a membership.
 final class SimulatedLogAdmission {
     private final RaftGroup replicas;
     private final Replica replica;
@@ -20,7 +21,7 @@ final class SimulatedLogAdmission {
         this.replica = replica;
     }
 
-    /// Learns the members from a leader.
+    /// Admits the members that a leader has named to this joining node.
     void introduceMembers(List<MemberId> members) {
         admission.setMembersAtJoin(nodes(members));
     }
@@ -35,6 +36,8 @@ final class SimulatedLogAdmission {
         return nodes;
     }
 
+    /// Runs the handler of a Raft call if the caller is admitted. May ask the other members for a newer
+    /// membership.
     void onCall(Id<Node> caller, Runnable handler) {
         if (!replica.isOpen()) {
             return;

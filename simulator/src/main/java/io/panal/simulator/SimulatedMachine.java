@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// A host of the simulated cluster, with its daemon.
+/// A host of the simulated cluster: the state of the power, daemon, clock, disk and certificate.
 public final class SimulatedMachine {
     private static final long NANO_CPUS = 4_000_000_000L;
     private static final long MEMORY_BYTES = 8L << 30;
@@ -41,6 +41,7 @@ public final class SimulatedMachine {
         this.id = new IdGenerator(name.hashCode()).next();
     }
 
+    /// Returns the host name, such as `docker-swarm-manager-1`.
     public String name() {
         return name;
     }
@@ -49,30 +50,33 @@ public final class SimulatedMachine {
         return address;
     }
 
+    /// Returns the machine's node ID, which is derived from the host name and so is the same in each run.
     public Id<Node> id() {
         return id;
     }
 
+    /// Returns whether the machine's daemon is running.
     public boolean isUp() {
         return isUp;
     }
 
-    /// The time on its clock.
+    /// Returns the machine's wall-clock time, including drift and skew.
     Instant clock() {
         return World.BEGINNING.plus(uptime()).plus(skew);
     }
 
-    /// Its monotonic clock.
+    /// Returns the machine's monotonic time since the start of the simulation, including drift.
     Duration uptime() {
         return uptimeAtDriftStart.plus(measure(Duration.between(driftSince, world.now())));
     }
 
-    /// Returns the length that its drifting clock gives a period.
+    /// Returns the length of a period of true time as this machine's drifting clock measures it.
     Duration measure(Duration period) {
         return period.plusNanos(period.toMillis() * 1000 * driftPerMille);
     }
 
-    /// From now on its clocks run so much too fast, or too slowly if negative. A fence tolerates 50.
+    /// Makes the machine's clocks run too fast by `perMille` thousandths from now on, or too slowly if negative.
+    /// Fencing tolerates 50.
     void drift(int perMille) {
         uptimeAtDriftStart = uptime();
         driftSince = world.now();
@@ -87,7 +91,8 @@ public final class SimulatedMachine {
         certificate = next;
     }
 
-    /// Whether each of the two finds the other's certificate valid.
+    /// Returns whether mutual TLS works between two machines: each certificate is valid by the other machine's
+    /// clock.
     boolean trusts(SimulatedMachine other) {
         return certificate.includes(other.clock()) && other.certificate.includes(clock());
     }
@@ -100,7 +105,7 @@ public final class SimulatedMachine {
         skew = offset;
     }
 
-    /// How many times slower than normal its disk is.
+    /// Returns the factor by which the machine's disk is slower than normal; 1 by default.
     int slowness() {
         return slowness;
     }
@@ -117,12 +122,13 @@ public final class SimulatedMachine {
         slowness = factor;
     }
 
-    /// Returns whether the host has a path. It has all that were not removed.
+    /// Returns whether a path exists on the host. Every path exists unless removed with [#removePath].
     boolean hasPath(String path) {
         return !missingPaths.contains(path);
     }
 
-    /// From now on the host rejects tasks that bind the path. Its agent notices that by its next heartbeat.
+    /// Removes a host path, so that tasks with a bind mount of the path are rejected. The agent notices the change
+    /// by the next heartbeat.
     void removePath(String path) {
         missingPaths.add(path);
     }
@@ -131,11 +137,13 @@ public final class SimulatedMachine {
         missingPaths.remove(path);
     }
 
-    /// Counts the daemon's starts. Callbacks of an earlier one are ignored.
+    /// Returns a number that grows with each exit of the daemon, by which callbacks of an earlier daemon process
+    /// are ignored.
     int incarnation() {
         return incarnation;
     }
 
+    /// Returns whether the daemon is up, and has not restarted since [#incarnation] returned `number`.
     boolean isRunningIncarnation(int number) {
         return isUp && incarnation == number;
     }

@@ -28,7 +28,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/// A machine's part as a manager: its copy of the state, and the leader's work while it leads.
+/// Simulates the manager side of a machine's daemon: keeps a copy of the cluster state, and runs the real
+/// [Manager] and executes the resulting effects.
 final class SimulatedManagerRole {
     private static final Duration SHORTEST_DELAY = Duration.ofMillis(1);
     private static final int CONSENSUS_PORT = 2377;
@@ -38,7 +39,7 @@ final class SimulatedManagerRole {
     private final SimulatedMachine machine;
     private final Map<Long, Consumer<Response>> callbacksByRequest = new TreeMap<>();
     private final TreeMap<String, SimulatedLink> sessions = new TreeMap<>();
-    /// The events that wait while turns are slow; the first one is being handled.
+    /// The events that queue up while the leader's turns are slowed down. The first event is being handled.
     private final Deque<ManagerEvent> mailbox = new ArrayDeque<>();
     private final Deque<Duration> slowTurns = new ArrayDeque<>();
     private LivenessLedger liveness;
@@ -73,12 +74,13 @@ final class SimulatedManagerRole {
         return view;
     }
 
-    /// The number of entries in its state.
+    /// Returns the number of log entries that this manager has applied to its state.
     int index() {
         return index;
     }
 
-    /// Counts its restarts. Requests from before a restart get no answer.
+    /// Returns how often this manager has restarted with an empty state. A response to a request from before such
+    /// a reset says nothing about the new state.
     long stateResets() {
         return stateResets;
     }
@@ -87,12 +89,12 @@ final class SimulatedManagerRole {
         return machine.isUp() && leadingTerm > 0;
     }
 
-    /// The leader, as far as this manager knows.
+    /// Returns the leader from this manager's viewpoint, which may be stale.
     Optional<SimulatedManagerRole> knownLeader() {
         return log.leaderSeenBy(this);
     }
 
-    /// The term in which this manager leads; 0 if it does not.
+    /// Returns the Raft term in which this manager leads, or 0 for a follower.
     long term() {
         return leadingTerm;
     }
@@ -101,6 +103,7 @@ final class SimulatedManagerRole {
         return isLeading() && leadingTerm == term;
     }
 
+    /// Applies the committed batches up to `length`, and checks each resulting state against the other managers.
     void applyUpTo(int length) {
         while (index < length && machine.isUp()) {
             Batch batch = log.entry(index);
@@ -127,7 +130,8 @@ final class SimulatedManagerRole {
         }
     }
 
-    /// The daemon has ended. Everything in memory is lost, and waiting requests get no answer.
+    /// Discards the manager's in-memory state and breaks all sessions, because the daemon has exited. Pending
+    /// requests get no response.
     void onDaemonExit() {
         liveness = new LivenessLedger(machine::uptime);
         manager = new Manager(Limits.DEFAULT, liveness);
@@ -141,7 +145,7 @@ final class SimulatedManagerRole {
         sessions.clear();
     }
 
-    /// Its copy of the state is deleted; the leader sends it again.
+    /// Deletes this manager's copy of the cluster state, which the leader then replicates again.
     void resetState() {
         onLeadershipLost();
         stateResets++;
@@ -150,11 +154,12 @@ final class SimulatedManagerRole {
         digest = 0;
     }
 
+    /// Reloads the state through a serialized snapshot, as a restarted daemon does.
     void onDaemonStart() {
         view = Snapshot.read(Snapshot.write(view));
     }
 
-    /// Tells the actor if the members or their answers have changed.
+    /// Notifies the [Manager] if the Raft members or their reachability have changed.
     void reportVotersIfChanged() {
         Voters seen = log.voters(this);
         if (!seen.equals(lastReportedVoters)) {
@@ -169,7 +174,8 @@ final class SimulatedManagerRole {
         onEvent(new ManagerEvent.Asked(lastRequestId, Codec.BINARY.read(Codec.BINARY.write(command), Command.class)));
     }
 
-    /// Makes the next events take so long each. The manager keeps its leadership, as if no other could take it.
+    /// Makes the handling of each of the next `events` events take `duration`. The manager keeps the leadership,
+    /// as if no other manager could take over.
     void slowDown(int events, Duration duration) {
         boolean isWatched = !slowTurns.isEmpty();
         slowTurns.addAll(Collections.nCopies(events, duration));
@@ -178,6 +184,7 @@ final class SimulatedManagerRole {
         }
     }
 
+    /// Renews overdue fencing leases outside the leader's turn, periodically as long as turns are slow.
     private void renewWhileSlow() {
         long term = leadingTerm;
         liveness.prune(view, sessions::containsKey);
@@ -277,7 +284,7 @@ final class SimulatedManagerRole {
         }
     }
 
-    /// A message from a node has arrived.
+    /// Translates a message from a node's agent into an event or a command for the [Manager].
     void onMessage(SimulatedLink link, Upward message) {
         Id<Node> node = link.agent().machine().id();
         String session = link.session();

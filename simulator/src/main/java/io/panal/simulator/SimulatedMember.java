@@ -23,7 +23,8 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/// A machine's membership: its certificate and files, and the steps of [NodeReconciler] on them.
+/// Simulates the certificate and the files that give a machine its swarm role, and executes the steps of
+/// [NodeReconciler] that change the role.
 final class SimulatedMember {
     private static final Duration WAITING_INTERVAL = Duration.ofMillis(500);
     private static final Duration SETTLED_INTERVAL = Duration.ofSeconds(5);
@@ -41,7 +42,7 @@ final class SimulatedMember {
     private boolean isDamaged;
     private boolean hasDiskSpace = true;
 
-    /// This and the following fields end with the daemon.
+    /// The leader's latest membership orders. This field and the following fields are lost when the daemon exits.
     private Optional<Membership.Orders> orders = Optional.empty();
 
     private StepBackoff pauses = new StepBackoff();
@@ -69,6 +70,7 @@ final class SimulatedMember {
         return machine;
     }
 
+    /// Returns the reconciler's last decision: the current step, or the reason for waiting.
     MembershipAction next() {
         return next;
     }
@@ -81,7 +83,7 @@ final class SimulatedMember {
         return replicas.of(machine.id());
     }
 
-    /// Whether it has an undamaged log that the committed members include.
+    /// Returns whether this node has an undamaged Raft log that is part of the committed membership.
     boolean hasVote() {
         return !isDamaged
                 && log().map(Replica::id)
@@ -107,12 +109,14 @@ final class SimulatedMember {
         }
     }
 
-    /// The next start notices it.
+    /// Marks this node's Raft log as corrupt, so that the next attempt to open the log fails.
     void damageLog() {
         isDamaged = log().isPresent();
     }
 
-    /// Gives the node a certificate of 90 days from its issuer's present time.
+    /// Gives the node a certificate that is valid for 90 days.
+    ///
+    /// @param issued the current time on the issuer's clock
     void issueCertificate(Instant issued) {
         machine.installCertificate(new NodeFacts.Validity(
                 issued.minus(Duration.ofHours(1)), issued.plus(Duration.ofDays(60)), issued.plus(Duration.ofDays(90))));
@@ -229,6 +233,7 @@ final class SimulatedMember {
         }
     }
 
+    /// Applies a change to the node's files, or returns false if the disk is full.
     private boolean tryWrite(Runnable change) {
         if (hasDiskSpace) {
             change.run();
@@ -248,7 +253,12 @@ final class SimulatedMember {
         isDamaged = false;
     }
 
-    /// Calls the manager of the agent's session, which may have been deposed without knowing it.
+    /// Makes a remote call to the manager of the agent's session, which may have lost the leadership without
+    /// noticing.
+    ///
+    /// @param handler the code that runs on that manager; an empty reply rejects the call
+    /// @param completion the callback that receives false if the call fails
+    /// @param onResponse the callback for a successful response
     private <A> void callLeader(
             BiConsumer<SimulatedManagerRole, Consumer<Optional<A>>> handler,
             Consumer<Boolean> completion,
@@ -283,6 +293,7 @@ final class SimulatedMember {
                 : Node.Role.WORKER;
     }
 
+    /// The Raft members and the log's data keys, which the leader sends to a joining manager.
     private record Introduction(List<MemberId> members, ManagerKeys keys) {
         void applyTo(Replica joining) {
             joining.admission().introduceMembers(members);
@@ -336,7 +347,10 @@ final class SimulatedMember {
                         })));
     }
 
-    /// Compares the six places of the node's role: spec, members, certificate, seat, directory and memory.
+    /// Compares the six records of the node's role: the spec, the Raft membership, the certificate, the stored
+    /// role (seat), the log directory and the daemon's memory.
+    ///
+    /// @return a message if the records disagree
     Optional<String> findRoleMismatch(View view) {
         Node node = view.nodes().require(machine.id());
         NodeFacts facts = facts();

@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/// The network between the machines: who reaches whom, and how long it takes.
+/// Simulates the network between the machines, with latency, partitions, and lost or duplicated messages.
 final class SimulatedNetwork {
-    /// The loss of a direction that is cut, per mille.
+    /// The loss rate, per mille, that drops every message.
     static final int TOTAL_LOSS = 1000;
 
     private static final long DELAY_MILLIS_MIN = 1;
@@ -19,26 +19,28 @@ final class SimulatedNetwork {
 
     private final World world;
     private final List<List<SimulatedMachine>> partitions = new ArrayList<>();
-    /// Directions that lose messages, with the share that they lose, per mille.
+    /// The message loss rate of each impaired direction, per mille.
     private final Map<Direction, Integer> losses = new HashMap<>();
 
     private long delayMillisMax = DEFAULT_DELAY_MILLIS_MAX;
     private int lossPerMille;
     private int duplicatePerMille;
 
+    /// The one-way network path from a sender to a receiver.
     private record Direction(SimulatedMachine from, SimulatedMachine to) {}
 
     SimulatedNetwork(World world) {
         this.world = world;
     }
 
-    /// Machines that are on no island can reach each other.
+    /// Splits the network into groups that cannot reach each other, replacing any previous partition. The unlisted
+    /// machines form an additional group.
     void partition(List<List<SimulatedMachine>> parts) {
         partitions.clear();
         parts.forEach(part -> partitions.add(List.copyOf(part)));
     }
 
-    /// Loses messages in one direction only, until [#heal].
+    /// Drops a share of the messages in a single direction, until [#heal] is called.
     void drop(SimulatedMachine from, SimulatedMachine to, int perMille) {
         losses.put(new Direction(from, to), perMille);
     }
@@ -49,16 +51,19 @@ final class SimulatedNetwork {
         degrade(DEFAULT_DELAY_MILLIS_MAX, 0);
     }
 
+    /// Sets the maximum latency of all messages, and the rate at which messages are lost or duplicated.
     void degrade(long latencyMillisMax, int faultsPerMille) {
         delayMillisMax = latencyMillisMax;
         lossPerMille = faultsPerMille;
         duplicatePerMille = faultsPerMille;
     }
 
-    /// Sends a question and its answer. Either may be lost, late or duplicated.
+    /// Simulates a remote call. The request and the response may each be lost, late or duplicated, but the caller
+    /// gets at most one result.
     ///
-    /// @param handler gets the question and a callback for the answer
-    /// @param onFailure runs with true if the other host refused the connection, so nobody has read the question
+    /// @param handler the code that runs on the receiver, with a callback for the response
+    /// @param onFailure the callback that receives true if the connection was refused, so the request was never
+    ///     read, and false after a timeout
     <A> void call(
             SimulatedMachine from,
             SimulatedMachine to,
@@ -103,16 +108,19 @@ final class SimulatedNetwork {
         });
     }
 
+    /// Returns whether two daemons can communicate: both are up, accept each other's certificates, and are not
+    /// partitioned.
     boolean reaches(SimulatedMachine one, SimulatedMachine other) {
         return one.isUp() && other.isUp() && one.trusts(other) && (one.equals(other) || isConnected(one, other));
     }
 
-    /// Whether the other host's kernel can be reached in both directions, whatever runs there.
+    /// Returns whether packets pass between the kernels of two hosts in both directions, whether or not the
+    /// daemons run.
     boolean isHostReachable(SimulatedMachine one, SimulatedMachine other) {
         return one.hasPower() && other.hasPower() && isConnected(one, other);
     }
 
-    /// Whether a message that is sent now arrives.
+    /// Decides whether a message that is sent now arrives, considering power, partitions and random loss.
     boolean delivers(SimulatedMachine from, SimulatedMachine to) {
         int loss = loss(from, to);
         return from.hasPower()
@@ -143,7 +151,7 @@ final class SimulatedNetwork {
         return world.randomDuration(DELAY_MILLIS_MIN, delayMillisMax);
     }
 
-    /// Whether a message sent now is lost.
+    /// Decides at random whether a message is lost, by the network-wide loss rate.
     boolean losesMessage() {
         return world.happens(lossPerMille);
     }

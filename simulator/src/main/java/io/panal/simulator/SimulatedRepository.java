@@ -7,26 +7,27 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The backups that the nodes of a simulated swarm have really made.
+/// Simulates a backup repository, and records the backups that the nodes have really made.
 final class SimulatedRepository {
     private final List<Snapshot> snapshots = new ArrayList<>();
     private Behaviour behaviour = Behaviour.WORKS;
     private long sizeBytes = 1000;
 
-    /// What becomes of a backup or a check.
+    /// The scripted outcome of each backup or backup check.
     enum Behaviour {
         WORKS,
         FAILS,
         HANGS
     }
 
+    /// A completed backup of a volume, with the completion time and the leader's order.
     record Snapshot(String volume, Instant at, VolumeOrder.Backup order) {}
 
     void changeBehaviour(Behaviour next) {
         behaviour = next;
     }
 
-    /// All later backups have this size.
+    /// Sets the size that all later backups report.
     void resize(long bytes) {
         sizeBytes = bytes;
     }
@@ -35,7 +36,9 @@ final class SimulatedRepository {
         return List.copyOf(snapshots);
     }
 
-    /// @return empty if the run never ends
+    /// Completes a backup or a check with the scripted outcome, and records a successful backup.
+    ///
+    /// @return the report for the leader; empty if the run hangs
     Optional<VolumeReports.OrderStatus> completeRun(String volume, String run, VolumeOrder.Own order, World world) {
         return switch (behaviour) {
             case HANGS -> Optional.empty();

@@ -14,25 +14,32 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// A machine's standby copies. A round is captured on the source, arrives, and is reported, each at its own
-/// time, so that either machine can fail in between.
+/// Simulates the standby replicas of volumes on a machine. A replication round is captured on the source,
+/// committed here and reported at three separate times, so that either machine can fail in between.
 final class SimulatedStandbys {
     private final World world;
     private final SimulatedMachine machine;
     private final VolumeInvariants invariants;
     private final BiConsumer<Duration, Runnable> scheduler;
 
-    /// On the disk, by their volumes and standbys.
+    /// The standby copies on this machine's disk, keyed by volume ID followed by standby ID.
     private final Map<String, StandbyCopy> copies = new TreeMap<>();
 
-    /// By their standbys and numbers; empty while they run.
+    /// The results of replication rounds, keyed by standby ID followed by round number. A result is empty while
+    /// the round runs.
     private final Map<String, Optional<VolumeReports.OrderStatus>> rounds = new TreeMap<>();
 
     private List<VolumeOrder> orders = List.of();
 
+    /// A complete standby copy of a volume.
+    ///
+    /// @param round the number of the replication round that produced the copy
+    /// @param capturedAt the true time at which the data was read on the source
     record StandbyCopy(SimulatedVolumes.Copy copy, long round, Instant capturedAt) {}
 
-    /// @param scheduler runs something after a delay, unless the daemon has ended by then
+    /// Creates a machine's standby store, without any copies.
+    ///
+    /// @param scheduler the function that runs an action after a delay, unless the daemon has exited by then
     SimulatedStandbys(
             World world, SimulatedMachine machine, VolumeInvariants invariants, BiConsumer<Duration, Runnable> scheduler) {
         this.world = world;
@@ -65,6 +72,8 @@ final class SimulatedStandbys {
         return Optional.ofNullable(copies.remove(volume + standby));
     }
 
+    /// Starts the ordered replication round if not yet started, and returns the standby's status for the leader,
+    /// if any.
     Optional<VolumeReports.OrderStatus> reconcile(VolumeOrder order, VolumeOrder.KeepStandby keep) {
         if (machine.disk() == DiskState.UNMOUNTED) {
             return Optional.of(new VolumeReports.NoStandby(keep.standby()));
@@ -92,6 +101,8 @@ final class SimulatedStandbys {
                 .toList();
     }
 
+    /// Reads all volumes of a standby from the source at the same moment, and later commits the copies atomically
+    /// and records the result.
     private void runRound(VolumeOrder.KeepStandby keep, Duration after) {
         SimulatedVolumes source = invariants.diskOf(keep.source().orElseThrow().node());
         Predicate<VolumeOrder.ServeStandby> allows = serve -> serve.standby().equals(keep.standby())

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// A swarm of simulated machines, with requests to it and faults in it.
+/// A swarm of simulated machines, to which tests submit commands and into which tests inject faults.
 public final class SimulatedSwarm {
     private static final int FIRST_ADDRESS = 100;
     private static final int SUBNET_SIZE = 24;
@@ -35,7 +35,7 @@ public final class SimulatedSwarm {
     private final List<SimulatedManagerRole> managers = new ArrayList<>();
     private final List<SimulatedAgent> agents = new ArrayList<>();
 
-    /// One for each machine if managers have their own logs, else none.
+    /// The role state of each machine if managers have separate Raft logs; empty with a [SharedLog].
     private final List<SimulatedMember> members = new ArrayList<>();
 
     private final AcknowledgedWrites acknowledged = new AcknowledgedWrites();
@@ -48,13 +48,17 @@ public final class SimulatedSwarm {
         this.log = log;
     }
 
-    /// A swarm with the lab's machine names, complete and idle.
+    /// Creates a swarm with a shared log and the lab's machine names, and runs the simulation until the swarm is
+    /// formed and idle.
+    ///
+    /// @param managers the number of managers, at least 1
+    /// @param workers the number of workers
     public static SimulatedSwarm of(World world, int managers, int workers) {
         SimulatedNetwork network = new SimulatedNetwork(world);
         return new SimulatedSwarm(world, network, new SharedLog(world, network)).populate(managers, workers);
     }
 
-    /// A swarm with a separate log for each manager and real elections.
+    /// Creates and forms a swarm with a separate Raft log for each manager and real elections.
     static SimulatedSwarm withRaft(World world, int managers, int workers) {
         SimulatedNetwork network = new SimulatedNetwork(world);
         return new SimulatedSwarm(world, network, new RaftGroup(world, network)).populate(managers, workers);
@@ -132,7 +136,8 @@ public final class SimulatedSwarm {
                 .findFirst();
     }
 
-    /// The nodes whose role differs between any two places.
+    /// Returns a message for each node whose role differs between the spec, the Raft membership, the certificate
+    /// or the node's files.
     List<String> findRoleMismatches() {
         return members.stream()
                 .flatMap(member -> member.findRoleMismatch(view()).stream())
@@ -146,7 +151,7 @@ public final class SimulatedSwarm {
         return findRoleMismatches().isEmpty();
     }
 
-    /// The command of `node promote` or `node demote`.
+    /// Returns the command that `docker node promote` or `docker node demote` sends for a machine.
     Command roleChange(SimulatedMachine machine, Node.Role role) {
         Node node = view().nodes().require(machine.id());
         return new Command.UpdateNode(
@@ -185,14 +190,18 @@ public final class SimulatedSwarm {
         return world;
     }
 
+    /// Returns the mutable settings that script how each image's containers behave in this swarm.
     public ImageBehaviour images() {
         return images;
     }
 
+    /// Returns all machines in the order of creation, with the initial managers first.
     public List<SimulatedMachine> machines() {
         return List.copyOf(machines);
     }
 
+    /// Finds a machine by host name.
+    ///
     /// @param name the name of a machine, or `leader` for the current leader
     public Optional<SimulatedMachine> machine(String name) {
         return name.equals("leader")
@@ -202,7 +211,7 @@ public final class SimulatedSwarm {
                         .findFirst();
     }
 
-    /// The managers with a log.
+    /// Returns the managers that currently have a Raft log, whether or not their daemons run.
     List<SimulatedManagerRole> managers() {
         return managers.stream().filter(this::hasLog).toList();
     }
@@ -226,12 +235,12 @@ public final class SimulatedSwarm {
         return log;
     }
 
-    /// The newest committed state.
+    /// Returns the newest committed cluster state.
     public View view() {
         return log.view();
     }
 
-    /// Cuts a machine's power.
+    /// Cuts a machine's power, which ends the daemon and all containers.
     public void crash(SimulatedMachine machine) {
         agentOn(machine).containers().losePower();
         machine.losePower();
@@ -249,7 +258,7 @@ public final class SimulatedSwarm {
         }
     }
 
-    /// Stops the daemon in order, as an upgrade does; containers keep running.
+    /// Announces a stop to the leader and then stops the daemon, as an upgrade does. Containers keep running.
     ///
     /// @return whether the leader has confirmed the announcement
     boolean stopDaemonGracefully(SimulatedMachine machine) {
@@ -258,7 +267,7 @@ public final class SimulatedSwarm {
         return isConfirmed;
     }
 
-    /// Shuts a host down in order, as a reboot does.
+    /// Announces a stop to the leader and then powers a host off, as a graceful reboot does.
     ///
     /// @return whether the leader has confirmed the announcement
     boolean shutDown(SimulatedMachine machine) {
@@ -267,7 +276,8 @@ public final class SimulatedSwarm {
         return isConfirmed;
     }
 
-    /// Breaks or repairs a machine's disk. Tasks end when their writes fail.
+    /// Breaks or repairs a machine's disk, and reports the condition to the leader. Running tasks exit if writes
+    /// fail in the new state.
     void changeDisk(SimulatedMachine machine, DiskState state) {
         machine.changeDisk(state);
         SimulatedContainers containers = agentOn(machine).containers();
@@ -278,7 +288,7 @@ public final class SimulatedSwarm {
         world.markActivity();
     }
 
-    /// Starts a machine's daemon, after killing a running one.
+    /// Starts a machine's daemon, after killing the daemon if running. Restores the power after a crash.
     public void restart(SimulatedMachine machine) {
         stopDaemon(machine);
         machine.onDaemonStart();
@@ -288,13 +298,16 @@ public final class SimulatedSwarm {
         world.markActivity();
     }
 
-    /// @param groups groups of machines that can reach only each other; the remaining machines are one more group
+    /// Partitions the network, and breaks the agents' connections that cross a boundary.
+    ///
+    /// @param groups the groups of machines that can reach only each other; the remaining machines form an
+    ///     additional group
     public void partition(List<List<SimulatedMachine>> groups) {
         network.partition(groups);
         cutLinks();
     }
 
-    /// Loses a share of the messages from one machine to others, or from those to it, until [#heal].
+    /// Drops a share of the messages from each sender to each receiver, until [#heal] is called.
     void drop(List<SimulatedMachine> senders, List<SimulatedMachine> receivers, int perMille) {
         senders.forEach(from -> receivers.forEach(to -> network.drop(from, to, perMille)));
         cutLinks();
@@ -310,6 +323,7 @@ public final class SimulatedSwarm {
         world.markActivity();
     }
 
+    /// Ends all partitions, packet loss and extra latency. Stopped machines stay down.
     public void heal() {
         network.heal();
         world.markActivity();
@@ -327,7 +341,8 @@ public final class SimulatedSwarm {
         return network;
     }
 
-    /// Damages a manager's log and restarts its daemon, if the others have a majority without that log.
+    /// Corrupts a manager's Raft log and restarts the daemon, but only if the other managers have a quorum without
+    /// that log.
     void damageLog(SimulatedMachine machine) {
         if (log instanceof RaftGroup replicas
                 && replicas.committedMembers().size() > 2
@@ -350,7 +365,8 @@ public final class SimulatedSwarm {
         }
     }
 
-    /// Makes a manager the swarm's only one, as `init --force-new-cluster` does.
+    /// Makes the survivor the swarm's only manager, as `swarm init --force-new-cluster` does. Works only with a
+    /// [SharedLog].
     Response forceNewCluster(SimulatedManagerRole survivor) {
         List<SimulatedManagerRole> others =
                 managers.stream().filter(manager -> !manager.equals(survivor)).toList();
@@ -367,20 +383,22 @@ public final class SimulatedSwarm {
         world.markActivity();
     }
 
-    /// Runs until all work that is in progress has ended.
+    /// Runs the simulation until all work in progress has ended and 2 s have passed quietly, for at most two
+    /// minutes of virtual time.
     public void settle() {
         boolean _ = world.settle(Duration.ofSeconds(2), Duration.ofMinutes(2));
     }
 
+    /// Returns a manager's node ID and known leader, as the context for an API request.
     SwarmStanding.Manager standing(SimulatedManagerRole manager) {
         return new SwarmStanding.Manager(
                 manager.machine().id(),
                 manager.knownLeader().map(leader -> leader.machine().id()));
     }
 
-    /// Runs until a manager's state contains everything that was acknowledged before.
+    /// Runs the simulation until a manager's state contains every write that was acknowledged before.
     ///
-    /// @return false if there is no leader to ask
+    /// @return false if no leader responded in time
     boolean catchUp(SimulatedManagerRole manager) {
         List<Response> responses = new ArrayList<>();
         read(manager, READ_TIMEOUT, responses::add);
@@ -388,9 +406,11 @@ public final class SimulatedSwarm {
         return responses.stream().anyMatch(Response.Done.class::isInstance);
     }
 
-    /// Updates a manager's state to the leader's.
+    /// Starts a linearizable read, which brings a manager's state up to the leader's, and passes the response to
+    /// the callback.
     ///
-    /// @throws InvariantViolation if something that was acknowledged before is missing then
+    /// @throws InvariantViolation later, during the simulation, if the state then lacks a previously acknowledged
+    ///     write
     void read(SimulatedManagerRole manager, Duration timeout, Consumer<Response> callback) {
         long acknowledgedVersion = acknowledged.newestVersion();
         long resetsBefore = manager.stateResets();
@@ -405,7 +425,8 @@ public final class SimulatedSwarm {
         });
     }
 
-    /// Sends a request to a manager, which may pass it to the leader, and runs until it is answered.
+    /// Submits a command to a manager, which may forward to the leader, and runs the simulation until the response
+    /// arrives. Returns [Responses#NO_LEADER] after a timeout.
     Response await(SimulatedManagerRole manager, Command command) {
         List<Response> responses = new ArrayList<>();
         submit(manager, command, responses::add);
@@ -419,9 +440,9 @@ public final class SimulatedSwarm {
         return responses.getFirst();
     }
 
-    /// Sends a request without waiting.
+    /// Submits a command to a manager without advancing the simulation.
     ///
-    /// @param callback gets the answer, or is never called
+    /// @param callback the receiver of the response; never called if the manager dies
     void submit(SimulatedManagerRole manager, Command command, Consumer<Response> callback) {
         acknowledged.recordRequest(command, log.view());
         Consumer<Response> recordingCallback = response -> {
@@ -432,14 +453,16 @@ public final class SimulatedSwarm {
         PendingRequest.begin(this, manager, LeaderRequest.forCommand(command, world.now().plus(TIMEOUT)), recordingCallback);
     }
 
-    /// All tasks with running containers, on any machine.
+    /// Returns the IDs of all tasks whose containers are running, on any machine.
     List<Id<Task>> runningTasks() {
         return machines.stream()
                 .flatMap(machine -> agentOn(machine).containers().runningTasks().stream())
                 .toList();
     }
 
-    /// @throws InvariantViolation if an acknowledged change is missing from the state
+    /// Checks that the committed state contains every change that was acknowledged to a client.
+    ///
+    /// @throws InvariantViolation if a change is missing
     void checkAcknowledged() {
         acknowledged.check(log.view());
     }

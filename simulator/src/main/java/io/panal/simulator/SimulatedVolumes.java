@@ -18,8 +18,10 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/// A machine's pinned volumes, whose content is a number of rows. [VolumeCustody] decides what happens to them, as
-/// in the daemon. They survive a power loss; the work on them does not survive the daemon.
+/// Simulates a machine's pinned volumes, whose content is just a count of rows. [VolumeCustody] decides each step,
+/// as in the daemon.
+///
+/// The volumes survive a power loss, while transfers and backups in progress end with the daemon.
 final class SimulatedVolumes {
     private static final Duration RECONCILE_INTERVAL = Duration.ofMillis(500);
     private static final int TRANSFER_FAILURES_PER_MILLE = 30;
@@ -32,14 +34,15 @@ final class SimulatedVolumes {
     private final SimulatedStandbys standbys;
     private final Map<String, Copy> copies = new TreeMap<>();
 
-    /// Verified copies, by their volumes and transfers.
+    /// The verified copies that wait to be installed, keyed by volume ID followed by transfer ID.
     private final Map<String, Copy> receivedCopies = new TreeMap<>();
 
-    /// The tasks that run with pinned volumes.
+    /// The running tasks that mount pinned volumes, by task ID.
     private final Map<Id<Task>, Assignment> running = new TreeMap<>();
 
+    /// The results of backups and transfers; a result is empty while the job runs.
     private final Map<String, Optional<VolumeReports.OrderStatus>> jobs = new TreeMap<>();
-    /// The rows that each volume had when it arrived.
+    /// The row count of each volume at the time of installation on this machine, by volume name.
     private final Map<String, Long> arrivedRows = new TreeMap<>();
 
     private List<VolumeOrder> orders = List.of();
@@ -48,6 +51,12 @@ final class SimulatedVolumes {
     private boolean isReconcileScheduled;
     private Instant lastWriteAt = Instant.EPOCH;
 
+    /// A machine's copy of a simulated volume.
+    ///
+    /// @param epoch the ownership epoch in which the machine got the copy
+    /// @param isFrozen whether tasks may not start on the copy
+    /// @param data the history to which the content belongs
+    /// @param rows the number of rows, which stands for the content
     record Copy(Id<Volume> volume, long epoch, boolean isFrozen, VolumeInvariants.Lineage data, long rows) {
         Copy withFrozen(boolean frozen) {
             return new Copy(volume, epoch, frozen, data, rows);
@@ -73,7 +82,7 @@ final class SimulatedVolumes {
         return standbys;
     }
 
-    /// From now on the disk has this much room for more volumes.
+    /// Sets the disk's free space for more volumes, and reports the value to the leader.
     void reportFreeSpace(long bytes) {
         freeBytes = Optional.of(bytes);
         leader.accept(new VolumeReports(lastReports, Map.of(), freeBytes, List.of()));
@@ -96,7 +105,7 @@ final class SimulatedVolumes {
         reconcile();
     }
 
-    /// Why a task cannot have its volumes; empty if it can.
+    /// Returns the reason why a task cannot use its volumes on this machine, or empty if all are usable.
     Optional<String> findMountError(Assignment task) {
         if (machine.disk() != DiskState.HEALTHY) {
             return Optional.of("the disk takes no writes");
@@ -112,7 +121,9 @@ final class SimulatedVolumes {
                 .map("volume %s is not here"::formatted);
     }
 
-    /// From now on the task writes rows.
+    /// Makes a started task write rows to its pinned volumes periodically.
+    ///
+    /// @throws InvariantViolation if another task already writes to an unshared volume
     void onTaskStarted(Assignment task) {
         for (Assignment other : running.values()) {
 
@@ -187,6 +198,7 @@ final class SimulatedVolumes {
                 false);
     }
 
+    /// Executes each volume order, reports changed results to the leader, and schedules the next pass.
     private void reconcile() {
         List<VolumeReports.Report> reports = new ArrayList<>();
         for (VolumeOrder order : orders) {
@@ -245,6 +257,8 @@ final class SimulatedVolumes {
         });
     }
 
+    /// Executes the steps that [VolumeCustody] chooses for an order until no step is left, and returns the
+    /// volume's status, if any.
     private Optional<VolumeReports.OrderStatus> applyCustodySteps(VolumeOrder order) {
         String name = order.name();
         VolumeCustody.LocalState held = inspectLocalCopy(order);
@@ -309,7 +323,7 @@ final class SimulatedVolumes {
         return applyCustodySteps(order);
     }
 
-    /// Makes or checks a backup, if one is ordered.
+    /// Starts the ordered backup or backup check, if any, and returns the result once finished.
     private Optional<VolumeReports.OrderStatus> backUp(String name, VolumeOrder.Own order) {
         String run = order.backup()
                 .map(VolumeOrder.Backup::run)
@@ -363,8 +377,11 @@ final class SimulatedVolumes {
                 .isPresent();
     }
 
-    /// Unlike the daemon, this does not look for running containers, so that the invariants see it if the leader is
-    /// wrong.
+    /// Returns a volume's data for a transfer to another machine, or empty if no order allows the transfer or a
+    /// fault occurs.
+    ///
+    /// Unlike the daemon, this method does not check for running containers, so that the invariants catch a wrong
+    /// decision of the leader.
     Optional<Copy> send(String name, Predicate<VolumeOrder.Own> allows, SimulatedMachine to) {
         boolean isOrdered = orders.stream()
                 .anyMatch(order -> order.name().equals(name)

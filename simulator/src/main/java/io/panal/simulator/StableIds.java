@@ -8,9 +8,10 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Names for random ids that stay the same between runs: the first one shown is `id1`, and so on.
+/// Replaces random IDs in command output with labels that are stable between runs: the first printed ID becomes
+/// `id1`, and so on.
 ///
-/// A label is as long as its id, so that columns keep their width.
+/// A label is padded to the length of the ID, so that columns keep their width.
 final class StableIds {
     private static final Pattern ID = Pattern.compile("\\b[0-9a-z]{12}(?:[0-9a-z]{13})?\\b");
     private static final int SHORT_ID_LENGTH = 12;
@@ -18,7 +19,7 @@ final class StableIds {
     private final Map<String, String> fullIds = new TreeMap<>();
     private final Map<String, Integer> numbers = new TreeMap<>();
 
-    /// Learns all existing ids.
+    /// Registers the full and the short ID of every object in the cluster state for replacement.
     void registerIds(View view) {
         for (Kind<?> kind : Kind.ALL) {
             for (Stored<?> object : view.table(kind).all()) {

@@ -23,10 +23,10 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A text with commands and their output. Running it writes the output again.
+/// Runs a golden-file test against a simulated swarm: a text with commands, whose output each run regenerates.
 ///
-/// The first line describes the cluster. A line after `> ` is a command: a real one without `docker` or `panal`, or
-/// one that causes a fault. Lines after `#` are comments.
+/// The first line describes the cluster. A line that starts with `> ` is a command: a real `docker` or `panal`
+/// command, or a simulator command that injects a fault or advances time. Lines that start with `#` are comments.
 public final class Transcript {
     private static final Pattern CLUSTER_LINE = Pattern.compile("nodes (\\d+) managers?(?:, (\\d+) workers?)?");
     private static final Pattern DURATION = Pattern.compile("(\\d+)(ms|s|m|h)");
@@ -49,7 +49,10 @@ public final class Transcript {
                         pause -> swarm.world().advance(pause)));
     }
 
-    /// @return the same commands with their current output
+    /// Executes a transcript's commands on a new simulated swarm.
+    ///
+    /// @return the transcript with the same commands and their current output
+    /// @throws IllegalArgumentException if a command is unknown or malformed
     public static String run(String text, long seed) {
         StringBuilder written = new StringBuilder();
         Optional<Transcript> running = Optional.empty();
@@ -121,7 +124,7 @@ public final class Transcript {
                 .orElseGet(() -> new UnreachableTransport(endpoint.name()));
     }
 
-    /// An address without a host.
+    /// The transport for a daemon address that matches no simulated machine, on which every request fails.
     private record UnreachableTransport(String name) implements EngineTransport {
         @Override
         public Response send(String method, String path, String headers, byte[] body) throws IOException {
@@ -150,7 +153,9 @@ public final class Transcript {
         return groups;
     }
 
-    /// @param name such as `web.1`
+    /// Returns the live task of a service's slot.
+    ///
+    /// @param name the service and the slot, such as `web.1`
     private Task findLiveTask(String name) {
         int dot = name.lastIndexOf('.');
         Service service = swarm.view()
@@ -162,8 +167,9 @@ public final class Transcript {
                 .orElseThrow(() -> new IllegalArgumentException("no task runs as " + name));
     }
 
-    /// `image NAME refused WHY`, `image NAME exits CODE after SPAN`, `image NAME healthy after SPAN`, `image NAME
-    /// unhealthy after SPAN`, `image NAME runs`.
+    /// Executes a transcript command that scripts an image's behaviour: `image NAME refused WHY`,
+    /// `image NAME exits CODE after SPAN`, `image NAME healthy after SPAN`, `image NAME unhealthy after SPAN` or
+    /// `image NAME runs`.
     private void configureImage(List<String> words) {
         String name = words.getFirst();
         switch (words.get(1)) {

@@ -11,9 +11,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// The rules about pinned volumes, and what they need to know: the rows that tasks have acknowledged.
+/// Checks that pinned volumes lose no data, by tracking the rows that simulated tasks have acknowledged.
 ///
-/// A volume's data begins when a node creates it empty, and is the same data in all its copies.
+/// A lineage of data begins when a node creates a volume empty, and all copies of that volume share the lineage.
 final class VolumeInvariants {
     private final Map<String, Integer> lineageCounts = new TreeMap<>();
     private final Map<String, Integer> acceptedLosses = new TreeMap<>();
@@ -21,15 +21,17 @@ final class VolumeInvariants {
             new TreeMap<>(Comparator.comparing(Lineage::volume).thenComparingInt(Lineage::number));
     private final Map<Id<Node>, SimulatedVolumes> disks = new TreeMap<>();
 
-    /// By the standbys that have taken over.
+    /// The true capture time of each standby that was promoted in a failover, by standby ID.
     private final Map<String, Instant> captureTimes = new TreeMap<>();
-    /// For each fenced volume, the number of the newest data to which a task has written.
+    /// The number of the newest lineage to which a task has written, for each fenced volume.
     private final Map<String, Integer> newestWrittenLineage = new TreeMap<>();
 
     private final Set<String> shared = new TreeSet<>();
     private final SimulatedRepository repository = new SimulatedRepository();
 
-    /// @param number how many times the volume has begun empty or from a standby, including this time
+    /// Identifies an unbroken history of a volume's content, across all copies.
+    ///
+    /// @param number the count of times that the volume has started empty or from a standby, including this time
     record Lineage(String volume, int number) {}
 
     void add(Id<Node> node, SimulatedVolumes disk) {
@@ -44,7 +46,8 @@ final class VolumeInvariants {
         return Objects.requireNonNull(disks.get(node));
     }
 
-    /// A user has let several services write to a volume.
+    /// Records that a user has allowed several services to write to a volume, so that concurrent writers are no
+    /// violation.
     void markShared(String volume) {
         shared.add(volume);
     }
@@ -53,11 +56,14 @@ final class VolumeInvariants {
         return shared.contains(volume);
     }
 
-    /// A user asks to give a volume's data up.
+    /// Records that a user has agreed to discard a volume's data, so that the volume may start empty once more.
     void acceptDataLoss(String volume) {
         acceptedLosses.merge(volume, 1, Integer::sum);
     }
 
+    /// Returns a new lineage for a volume that a machine has created empty.
+    ///
+    /// @throws InvariantViolation if that replaces data without a user's consent
     Lineage startEmptyLineage(String volume, SimulatedMachine machine) {
         int number = lineageCounts.merge(volume, 1, Integer::sum);
         if (number > 1 + acceptedLosses.getOrDefault(volume, 0)) {
@@ -67,12 +73,14 @@ final class VolumeInvariants {
         return new Lineage(volume, number);
     }
 
-    /// All tasks of this volume are fenced.
+    /// Records that all tasks of a volume are fenced, so that a write to a replaced copy is a violation.
     void markFenced(String volume) {
         newestWrittenLineage.put(volume, 0);
     }
 
-    /// The rows of a standby become new data, because the previous owner has others.
+    /// Starts a new lineage from a promoted standby's rows, which may differ from the previous owner's rows.
+    ///
+    /// @throws InvariantViolation if the standby's volumes were captured at different times
     Lineage onFailover(String standby, SimulatedStandbys.StandbyCopy standbyCopy) {
         Lineage previous = standbyCopy.copy().data();
         if (!captureTimes.computeIfAbsent(standby, _ -> standbyCopy.capturedAt()).equals(standbyCopy.capturedAt())) {
@@ -82,7 +90,7 @@ final class VolumeInvariants {
         return branch(standbyCopy.copy());
     }
 
-    /// Makes the rows of a copy the newest data of their volume.
+    /// Starts a new lineage of a volume, in which exactly the rows of the given copy count as acknowledged.
     Lineage branch(SimulatedVolumes.Copy copy) {
         String volume = copy.data().volume();
         acceptDataLoss(volume);
@@ -91,14 +99,16 @@ final class VolumeInvariants {
         return next;
     }
 
-    /// The true moments of the standbys that have taken over, by their ids.
+    /// Returns the true capture time of each standby that was promoted in a failover, by standby ID.
     Map<String, Instant> captureTimes() {
         return Collections.unmodifiableMap(captureTimes);
     }
 
-    /// A task appends a row to a copy. A second writer on another copy breaks this rule too, with its next row.
+    /// Records that a task appends a row to a copy, which must contain every acknowledged row. A second writer on
+    /// another copy violates this rule with the next row.
     ///
-    /// @param rows the rows in that copy before
+    /// @param rows the number of rows in the copy before the write
+    /// @throws InvariantViolation if the copy lacks rows, or is fenced and was replaced by a standby
     void recordWrite(Lineage data, long rows, SimulatedMachine machine) {
         long expectedRows = acknowledgedRows.getOrDefault(data, 0L);
         if (rows != expectedRows) {
@@ -113,7 +123,7 @@ final class VolumeInvariants {
         acknowledgedRows.put(data, expectedRows + 1);
     }
 
-    /// The acknowledged rows of all volumes.
+    /// Returns the total number of acknowledged rows in all volumes.
     long rows() {
         return acknowledgedRows.values().stream().mapToLong(Long::longValue).sum();
     }

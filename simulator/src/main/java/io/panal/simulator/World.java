@@ -8,7 +8,8 @@ import java.util.PriorityQueue;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 
-/// Simulated time, random numbers and all future events, on one thread.
+/// Runs a discrete-event simulation on a single thread, with virtual time, seeded random numbers and a queue of
+/// future events.
 ///
 /// The same seed and the same calls give the same history.
 public final class World {
@@ -23,27 +24,35 @@ public final class World {
     private long lastSequenceNumber;
     private int pendingWorkCount;
 
+    /// An action that is scheduled for a virtual time.
+    ///
+    /// @param number the sequence number that orders events with the same time
     private record ScheduledEvent(Instant at, long number, Runnable action) {}
 
+    /// Creates a simulation without events, whose clock starts at 2026-01-01 and whose random numbers derive from
+    /// the seed.
     public World(long seed) {
         this.random = new SplittableRandom(seed);
         this.names = new IdGenerator(random.nextLong());
     }
 
+    /// Returns the true virtual time, without any machine's drift or skew.
     public Instant now() {
         return now;
     }
 
-    /// Only for this world: each number drawn changes all later ones.
+    /// Returns the simulation's seeded random generator. Only this simulation may use the generator, because each
+    /// draw changes all later numbers.
     SplittableRandom random() {
         return random;
     }
 
-    /// A new unique name: 25 characters in base 36.
+    /// Returns a new unique ID of 25 characters in base 36.
     String freshName() {
         return names.<Object>next().value();
     }
 
+    /// Returns true with a probability of `perMille` in 1000.
     boolean happens(int perMille) {
         return perMille > 0 && random.nextInt(1000) < perMille;
     }
@@ -57,7 +66,7 @@ public final class World {
         eventQueue.add(new ScheduledEvent(now.plus(delay), lastSequenceNumber, action));
     }
 
-    /// Schedules work that somebody waits for: the world is not idle before it is done.
+    /// Schedules an action that counts as work in progress, so that [#settle] waits for the action.
     void scheduleWork(Duration delay, Runnable action) {
         pendingWorkCount++;
         schedule(delay, () -> {
@@ -67,11 +76,12 @@ public final class World {
         });
     }
 
-    /// Something happened that callers may wait for.
+    /// Records that something has just changed, which restarts the quiet period for which [#settle] waits.
     void markActivity() {
         lastActivityAt = now;
     }
 
+    /// Advances virtual time by a duration, and runs all events that are due on the way.
     public void advance(Duration duration) {
         Instant end = now.plus(duration);
         while (!eventQueue.isEmpty() && !eventQueue.element().at().isAfter(end)) {
@@ -80,6 +90,8 @@ public final class World {
         now = end;
     }
 
+    /// Runs events until a condition is true, or the timeout has passed in virtual time.
+    ///
     /// @return whether the condition became true in time
     public boolean runUntil(BooleanSupplier condition, Duration timeout) {
         Instant end = now.plus(timeout);
@@ -93,9 +105,10 @@ public final class World {
         return true;
     }
 
-    /// Runs until all consequences of past events have happened. Heartbeats continue for ever and do not count.
+    /// Runs events until no work is in progress, and nothing has changed for the period `quiet`. Heartbeats
+    /// continue for ever, and do not count.
     ///
-    /// @return whether this took less than the time limit
+    /// @return whether the simulation settled before the timeout
     public boolean settle(Duration quiet, Duration timeout) {
         return runUntil(() -> pendingWorkCount == 0 && !lastActivityAt.plus(quiet).isAfter(now), timeout);
     }

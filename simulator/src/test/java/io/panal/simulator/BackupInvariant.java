@@ -12,17 +12,18 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
-/// An accepted schedule gives a backup or a problem.
+/// Checks in the simulator that every accepted backup schedule results in a backup or a reported problem.
 ///
-/// It reads the labels as their user meant them, not as the leader does: any key that ends in `backup.schedule` or
-/// `backups.schedule`, on a mount or on its service.
+/// The check interprets labels by the user's intent, independently of the leader: any key that ends in
+/// `backup.schedule` or `backups.schedule` counts, on a mount or on the service.
 final class BackupInvariant {
-    /// The hour after which a backup is overdue, and the leader's minute.
+    /// The time allowed after a scheduled backup: the hour until the backup is overdue, plus a margin for the
+    /// leader's one-minute interval.
     private static final Duration GRACE = Duration.ofMinutes(62);
 
     private BackupInvariant() {}
 
-    /// Lets time pass until each volume with a schedule has a new snapshot or a problem.
+    /// Advances virtual time until each volume with a backup schedule has a new snapshot or a reported problem.
     static void check(SimulatedSwarm swarm) {
         check(swarm, swarm.view().services().all().stream().map(Service::spec).toList());
     }
@@ -53,7 +54,7 @@ final class BackupInvariant {
         }
     }
 
-    /// By the names of the volumes.
+    /// Returns the backup schedules that a service's spec declares, by volume name.
     private static Map<String, Cron> schedules(JsonNode service) {
         Map<String, Cron> found = new TreeMap<>();
         for (JsonNode mount : service.at("/TaskTemplate/ContainerSpec/Mounts")) {

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.node.ObjectNode;
 
-/// The backups of volumes and of the state, and what users learn of them.
+/// Tests backups of volumes and of the cluster state in the simulator, and the problems reported to users.
 class BackupsTest {
     private static final String ROWS = "rows,io.panal.backup.to=s3";
     private static final String SCHEDULED = ROWS + ",io.panal.backup.schedule=5 0 * * *";
@@ -51,7 +51,9 @@ class BackupsTest {
         return String.join("; ", user.problems().stream().map(Problem::cause).toList());
     }
 
-    /// @return the plausible size in the node's order
+    /// Backs up the test volume with the specified size in bytes.
+    ///
+    /// @return the size that the leader's backup order names as plausible
     private long backUp(long bytes, boolean acceptsSize) {
         repository.resize(bytes);
         user.submit(new Command.ChangeVolume("rows", new VolumeRequest.BackUp(world.freshName(), "", acceptsSize)));

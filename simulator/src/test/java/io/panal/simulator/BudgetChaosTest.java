@@ -23,10 +23,11 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A service with a disruption budget under random commands and faults. [BudgetInvariant] checks each batch. At
-/// the end nothing may wait, and the members must be apart again.
+/// Tests a service with a disruption budget under random commands and faults. [BudgetInvariant] checks each Raft
+/// batch. At the end, no work may be waiting, and the service's tasks must be on separate nodes again.
 class BudgetChaosTest {
-    /// `-Dpanal.seeds=FROM-TO` runs other seeds.
+    /// Verifies for many random seeds that the disruption budget is never exceeded and all work completes.
+    /// `-Dpanal.seeds=FROM-TO` selects other seeds.
     @Test
     @Timeout(3600)
     void theBudgetHoldsAndAllWorkEnds() {

@@ -11,19 +11,22 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// No rule is broken during any faults, and after them the cluster reaches the state in its specs.
+/// Tests that no invariant is violated under random faults, and that the cluster afterwards converges to the
+/// desired state.
 class ChaosTest {
     private static final long SEEDS = 60;
     private static final int STEPS = 25;
 
-    /// `-Dpanal.seed=N` runs one seed, as a failure's message says; `-Dpanal.seeds=FROM-TO` runs others.
+    /// Verifies that the cluster converges to the specs after random faults. `-Dpanal.seed=N` reruns the seed from
+    /// a failure message; `-Dpanal.seeds=FROM-TO` selects a range.
     @Test
     @Timeout(600)
     void theClusterConvergesToItsSpecsAfterRandomFaults() {
         assertThat(failures(Chaos::run)).isEmpty();
     }
 
-    /// The same with elections, changing members, and messages that are late, duplicated or lost.
+    /// Verifies that the cluster converges and loses no acknowledged write with leader elections, membership
+    /// changes, and delayed, duplicated or lost messages.
     @Test
     @Timeout(600)
     void managersThatElectTheirLeaderLoseNothingAcknowledged() {

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Changes a host's clock while the swarm works, and corrects it a minute later.
+/// Tests that the simulated swarm keeps working when a host's clock jumps and is corrected a minute later.
 class ClockTest {
     private static final Duration MINUTE = Duration.ofMinutes(1);
     private static final int REPLICAS = 6;

@@ -11,7 +11,8 @@ import java.time.Duration;
 import java.util.Optional;
 import tools.jackson.databind.node.ObjectNode;
 
-/// A simulated swarm runs one database with an automatic standby, under [FailoverInvariants].
+/// A test fixture that runs a database with a standby volume and automatic failover in a simulated swarm, checked
+/// by [FailoverInvariants].
 final class DatabaseScenario {
     static final String VOLUME = "rows";
     static final String BIND_SOURCE = "/srv/postgresql.conf";
@@ -20,7 +21,10 @@ final class DatabaseScenario {
     final VolumeUser user;
     final FailoverInvariants invariants;
 
-    /// @param placement JSON for the task's template; may be empty
+    /// Deploys the database, and waits until the standby has a first copy.
+    ///
+    /// @param interval the replication interval, such as `60s`
+    /// @param placement a JSON fragment for the task template; may be empty
     DatabaseScenario(SimulatedSwarm swarm, String interval, String placement) {
         this.swarm = swarm;
         user = new VolumeUser(swarm);
@@ -74,7 +78,7 @@ final class DatabaseScenario {
         invariants.onAnnounced(machine, swarm.shutDown(machine));
     }
 
-    /// Asks the leader, if there is one, to change a node's availability.
+    /// Submits a change of the node's availability to the leader. Does nothing if the swarm has no leader.
     void setAvailability(SimulatedMachine machine, Node.Availability availability) {
         if (swarm.view().nodes().require(machine.id()).spec().availability() != availability) {
             swarm.log().leader().ifPresent(leader -> swarm.submit(leader, user.availabilityCommand(machine, availability), _ -> {}));

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Three members with a volume each, on three nodes.
+/// Tests the disruption budget of a simulated three-replica service, with a volume for each replica, on three
+/// nodes.
 class DisruptionBudgetTest {
     private static final String DATA = "data-{{.Task.Slot}},io.panal.backup.to=s3";
     private static final String MOVING = DATA + ",io.panal.volume.move=drain";

@@ -17,7 +17,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Runs the stock `docker stack config` on generated and on exported files.
+/// Tests compose file compatibility with Docker, by running the stock `docker stack config` on generated and on
+/// exported files.
 class DockerReaderTest {
     private static final Map<String, String> ENVIRONMENT = Map.of("SET", "0.10", "EMPTY", "");
 
@@ -49,7 +50,7 @@ class DockerReaderTest {
         return Files.writeString(directory.resolve(name), text);
     }
 
-    /// Joins up to four random pieces, of those that `|` separates.
+    /// Concatenates up to four random pieces from a `|`-separated list.
     private String randomConcatenation(String pieces) {
         String[] all = pieces.split("\\|", -1);
         var text = new StringBuilder();

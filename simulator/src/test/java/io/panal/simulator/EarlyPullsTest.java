@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// An update pulls its image before it stops a task.
+/// Tests that a service update pulls the new image before stopping any task.
 class EarlyPullsTest {
     private static final String ONE = "'Mode': {'Replicated': {'Replicas': 1}}";
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Measures how soon managers elect a leader, with many seeds and slow messages.
+/// Tests how quickly simulated managers elect a leader, with many seeds and slow messages.
 class ElectionTest {
     private static final int SEEDS = 25;
     private static final Duration LIMIT = Duration.ofMinutes(5);

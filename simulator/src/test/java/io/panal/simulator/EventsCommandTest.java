@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/// Checks what `panal events` shows after the faults and commands of a simulated swarm.
+/// Tests the output of `panal events` after faults and commands in a simulated swarm.
 class EventsCommandTest {
     private static final String WEB = "services: {web: {image: %s, deploy: {update_config: {failure_action: %s}}}}";
     private static final String DATABASE = """

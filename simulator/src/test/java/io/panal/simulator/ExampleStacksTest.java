@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// The stacks in `examples/stacks` on a simulated swarm.
+/// Tests that each stack in `examples/stacks` can be deployed, updated and removed on a simulated swarm.
 class ExampleStacksTest {
     private static final String VARIABLES = "--env-file=src/test/resources/compose/examples.env";
 
@@ -31,7 +31,7 @@ class ExampleStacksTest {
         for (String label : List.of("forge=true", "queue=true", "database=primary")) {
             client.panal("node", "update", "--label-add", label, "docker-swarm-worker-1");
         }
-        // Only its image tells a simulated task to end, so the one job gets an image of its own.
+        // The image alone determines whether a simulated task exits, so the only job gets a separate image.
         swarm.images().configure("job", new ImageBehaviour.Script.Exits(0, Duration.ofSeconds(1)));
         String file = Files.readString(stack).replaceFirst("(queues:\\s+image: )\\S+", "$1job:1");
 
@@ -44,9 +44,10 @@ class ExampleStacksTest {
         assertThat(swarm.view().tasks().all()).isEmpty();
     }
 
-    /// Deploys twice: the second time finds that everything runs, and changes nothing.
+    /// Deploys a compose file twice, and asserts that the second deployment finds everything running and changes
+    /// nothing.
     ///
-    /// @return the requests that changed something
+    /// @return the mutating requests of the first deployment
     private List<String> deploy(String file) {
         assertThat(client.deploy(file, VARIABLES, "--detach"))
                 .as(client.takeOutput())

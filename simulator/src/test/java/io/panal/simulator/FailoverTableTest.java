@@ -20,7 +20,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Runs each row of the manual's table of faults, and compares the result with the row's last three columns.
+/// Simulates each row of the fault table in `docs/reference/standby.md`, and compares the result with the
+/// documented action, data loss and outage.
 class FailoverTableTest {
     private final DatabaseScenario scenario = new DatabaseScenario(
             SimulatedSwarm.of(new World(1), 3, 3), "60s", "\"Placement\": {\"Constraints\": [\"node.role==worker\"]}");

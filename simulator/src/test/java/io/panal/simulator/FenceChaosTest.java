@@ -22,13 +22,14 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Fenced services under partitions, drifting clocks, hung daemons and crashes; [FenceInvariant] judges.
+/// Tests fenced services under partitions, clock drift, hung daemons and crashes, checked by [FenceInvariant].
 class FenceChaosTest {
     private static final int STEPS = 10;
     private static final int DRIFT_PER_MILLE = 50;
     private static final String ONE = "{\"Replicated\": {\"Replicas\": 1}}";
 
-    /// `-Dpanal.seeds=FROM-TO` runs other seeds.
+    /// Verifies for many random fault sequences that a fenced slot never has two active tasks.
+    /// `-Dpanal.seeds=FROM-TO` selects other seeds.
     @Test
     @Timeout(3600)
     void aFencedSlotNeverHasTwoActiveTasks() {

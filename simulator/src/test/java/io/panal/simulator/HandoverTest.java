@@ -20,8 +20,8 @@ import java.util.TreeSet;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Checks which machines still send to a task when it gets its stop signal. Their kernels need time to apply
-/// orders.
+/// Tests that no node still routes traffic to a task when the task gets the stop signal. The simulated kernels
+/// need time to apply the leader's orders.
 class HandoverTest {
     private static final int REPLICAS = 6;
     private static final String WEB = """
@@ -68,7 +68,8 @@ class HandoverTest {
         assertThat(swarm.await(swarm.managers().getFirst(), command)).isInstanceOf(Response.Done.class);
     }
 
-    /// After each event, checks which tasks were just asked to stop, and which kernels still send to them.
+    /// Advances virtual time, and after each event records the nodes that still route traffic to a task that just
+    /// got the stop signal.
     private void advanceAndCheckRouting(SimulatedSwarm swarm, Duration duration) {
         Map<Id<Task>, String> addresses = new TreeMap<>();
         boolean _ = swarm.world()

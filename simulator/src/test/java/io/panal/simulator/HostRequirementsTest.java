@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The scheduler, standbys, moves, `what-if` and `doctor` agree about a node that lacks a bind source.
+/// Tests that the scheduler, standby placement, volume moves, `what-if` and `doctor` all treat a node that lacks a
+/// bind source consistently.
 class HostRequirementsTest {
     private static final String PATH = "/srv/certs";
     private static final String MISSING_SOURCE_MESSAGE = "lacks the bind source " + PATH;

@@ -32,7 +32,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// Each rule detects its defect. The tests add the defect to the state of a healthy swarm.
+/// Tests that each of the simulator's invariants detects a violation, by injecting the defect into the state of a
+/// healthy swarm.
 class InvariantsTest {
     private static final String WEB = """
             {"Name": "web", "Mode": {"Replicated": {"Replicas": 2}},
@@ -87,7 +88,9 @@ class InvariantsTest {
                 .orElseThrow();
     }
 
-    /// The violations in a state to which these objects were added.
+    /// Adds the objects to the healthy state, and checks all invariants.
+    ///
+    /// @throws InvariantViolation if an invariant is violated
     private void check(Stored<?>... planted) {
         Batch batch = new Batch(
                 world.now(), Stream.of(planted).<Change>map(Change.Put::new).toList());

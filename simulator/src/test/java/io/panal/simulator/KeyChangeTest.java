@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/// A new unlock key requires a new data key, and everything encrypted with the old one disappears from every
-/// manager's disk.
+/// Tests that a new unlock key rotates the Raft data encryption key, and that all data encrypted with the previous
+/// key disappears from every manager's disk.
 class KeyChangeTest {
     private static final Duration SHORTEST_DELAY = Duration.ofSeconds(10);
 
@@ -47,8 +47,8 @@ class KeyChangeTest {
         assertThat(awaitKeyRotation()).isTrue();
     }
 
-    /// While it is unreachable, the new key must not be used: the manager might get only a snapshot that it cannot
-    /// read.
+    /// Verifies that a manager that began joining before a key change delays the rotation. The new key must not be
+    /// used while that manager is unreachable, because the manager might receive only an undecryptable snapshot.
     @Test
     void aJoiningManagerDelaysTheKeyRotationAndCanReadTheLog() {
         SimulatedManagerRole joining = swarm.managers().getLast();

@@ -21,7 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Steps, spikes and waves of requests, while leaders and workers fail. `-Dpanal.seeds=N` tries more seeds.
+/// Tests autoscaling under steps, spikes and waves of requests, while leaders and workers fail. `-Dpanal.seeds=N`
+/// runs more seeds.
 class LoadTest {
     private static final Id<Service> WEB = new Id<>("0123456789abcdefghijklmno");
     private static final int REQUESTS_PER_REPLICA = 20;
@@ -53,7 +54,8 @@ class LoadTest {
                         .mapToObj(seed -> Arguments.of(shape, seed)));
     }
 
-    /// Seed 0 has no faults.
+    /// Verifies that the replica count covers the load, and never shrinks within the cooldown after a scale-up.
+    /// Seed 0 runs without faults.
     @ParameterizedTest(name = "{0}, seed {1}")
     @MethodSource("runs")
     void theReplicaCountFollowsTheLoadWithoutFlapping(Shape shape, int seed) {
@@ -73,7 +75,8 @@ class LoadTest {
             lastUp = replicaCount(swarm) > before ? second : lastUp;
             if (replicaCount(swarm) < before) {
                 if (shape == Shape.WAVES || shape == Shape.AT_A_BORDER) {
-                    // Until a dead entrance is down, its last requests count beside those of the next.
+                    // Until a dead ingress node is marked down, that node's last load report counts in addition to
+                    // the next ingress node's report.
                     assertThat(seed).isPositive();
                     assertThat(replicaCount(swarm)).isGreaterThanOrEqualTo(shape == Shape.WAVES ? 8 : 3);
                 }
@@ -92,7 +95,7 @@ class LoadTest {
         assertThat(swarm.runningTasks()).hasSize(1);
     }
 
-    /// For the load that has lasted for ten seconds.
+    /// Returns the replica count required for the lowest load of the last ten seconds.
     private static long requiredReplicas(Shape shape, int second) {
         return second < 9
                 ? 0
@@ -110,7 +113,7 @@ class LoadTest {
         return swarm.view().services().require(WEB).spec().replicas();
     }
 
-    /// One second, in which the requests enter at the last machine that has power.
+    /// Simulates a second in which `load` requests arrive at the last machine that has power.
     private static void simulateSecond(SimulatedSwarm swarm, int load) {
         SimulatedMachine entrance = swarm.machines().stream()
                 .filter(SimulatedMachine::hasPower)

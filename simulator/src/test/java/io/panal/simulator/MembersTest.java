@@ -15,7 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Members join and leave, each with its own copy of the log, and the swarm keeps a leader.
+/// Tests that the simulated swarm keeps a leader while managers join and leave the Raft group, each with a
+/// separate copy of the log.
 class MembersTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
@@ -50,7 +51,8 @@ class MembersTest {
         assertAgreement();
     }
 
-    /// A change has two entries. If the leader dies, others may have only the first.
+    /// Verifies that a new leader completes an interrupted Raft membership change. A change takes two log entries,
+    /// and the followers may have only the first entry when the leader dies.
     @ParameterizedTest(name = "that dies {0} ms after the first entry")
     @ValueSource(longs = {0, 2, 4, 6, 8, 10, 12, 14, 16, 18})
     void theNextLeaderCompletesAMembershipChange(long millis) {
@@ -63,7 +65,8 @@ class MembersTest {
         assertAgreement();
     }
 
-    /// With two members, the other one could do nothing without it until the change is committed.
+    /// Verifies that a demoted node may crash as soon as the node is shown as a worker. With two managers, the
+    /// remaining manager needs the demoted node for quorum until the change is committed.
     @Test
     void aNodeInTheWorkerPhaseIsNoLongerNeededForQuorum() {
         changeRole(swarm.machines().get(2), Node.Role.WORKER);

@@ -18,10 +18,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import tools.jackson.databind.node.ObjectNode;
 
-/// No sequence of everyday commands gives a volume two writers, or starts a task without its rows:
-/// [VolumeInvariants] checks both. `program` has the same test with PostgreSQL.
+/// Tests that no sequence of everyday commands gives a volume two writers, or starts a task without the volume's
+/// data. [VolumeInvariants] checks both rules. The module `program` has the same test with a real PostgreSQL.
 class OrdinaryActionsTest {
-    /// `-Dpanal.seeds=FROM-TO` runs other seeds, each of 200 actions.
+    /// Verifies that each of 200 random actions per seed keeps every row or is rejected. `-Dpanal.seeds=FROM-TO`
+    /// selects other seeds.
     @Test
     @Timeout(1800)
     void eachActionKeepsAllRowsOrIsRejected() {
@@ -144,7 +145,8 @@ class OrdinaryActionsTest {
                                     .toArray(String[]::new)));
         }
 
-        /// That client names no companions.
+        /// Deploys the service like the stock Docker client, which does not list the other services of the
+        /// same deployment.
         private void deployAsDocker() {
             ServiceSpec plain = VolumeUser.spec(
                     "shop_" + service,

@@ -15,12 +15,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// One or two partial faults hit a database's owner, its standby or the leader, under [FailoverInvariants].
+/// Injects one or two partial faults into a database's node, the standby's node or the leader, and checks
+/// [FailoverInvariants].
 class PartialFaultsTest {
-    /// These seeds have each found a fault.
+    /// The seeds that have each exposed a bug, and therefore run by default.
     private static final String REGRESSION_SEEDS = "570,1341,1830,1924,2536,2918";
 
-    /// `-Dpanal.seeds=FROM-TO,SEED,...` runs other seeds.
+    /// Verifies for many random faults that a volume fails over if and only if a failover is needed.
+    /// `-Dpanal.seeds=FROM-TO,SEED,...` selects other seeds.
     @Test
     @Timeout(3600)
     void aFailoverHappensIfAndOnlyIfNeeded() {
@@ -81,7 +83,9 @@ class PartialFaultsTest {
             scenario = new DatabaseScenario(swarm, "30s", "");
         }
 
-        /// Returns how often the volume has changed its node.
+        /// Injects and heals random faults, and asserts that the database recovers.
+        ///
+        /// @return the number of times that the volume moved to another node
         long run() {
             advanceMillis(random.nextLong(20_000));
             inject(scenario.owner());

@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// What users see of pinned volumes, in a swarm with one manager that takes no tasks and three workers.
+/// Tests the user-visible behaviour of pinned volumes, which bind a task to the node with the data. The simulated
+/// swarm has three workers and a drained manager.
 class PinnedVolumesTest {
     private final SimulatedSwarm swarm = SimulatedSwarm.of(new World(1), 1, 3);
     private final VolumeUser user = new VolumeUser(swarm);

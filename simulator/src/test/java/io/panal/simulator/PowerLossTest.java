@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The leader distinguishes a host without power from one that is briefly cut off, and from one whose daemon has
-/// ended.
+/// Tests that the leader distinguishes a powered-off host from a briefly partitioned host, and from a host whose
+/// daemon has exited.
 class PowerLossTest {
     private static final int REPLICAS = 10;
     private static final Duration LIMIT = Duration.ofSeconds(8);

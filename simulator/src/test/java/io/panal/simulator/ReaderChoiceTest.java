@@ -12,7 +12,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// `stack deploy` changes no value in silence because it reads a file differently from Docker.
+/// Tests that `stack deploy` never silently changes a value because Panal parses a compose or env file differently
+/// from Docker.
 class ReaderChoiceTest {
     private static final String VARIABLES = "DB_PASSWORD=pa$word\nNAME=\"shop\"\n";
 

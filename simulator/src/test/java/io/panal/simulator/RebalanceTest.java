@@ -14,7 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// `panal node rebalance` in a swarm of three managers and a worker, which was away while the services were created.
+/// Tests `panal node rebalance` in a simulated swarm of three managers and a worker that was down while the
+/// services were created.
 class RebalanceTest {
     private final SimulatedSwarm swarm = SimulatedSwarm.of(new World(7), 3, 1);
     private final StackClient client = new StackClient(swarm, swarm.machines().get(1));

@@ -14,7 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A rollback never starts a service without its data, and names the protection that it ends.
+/// Tests that a rollback never starts a service without the service's data, and warns when the rollback disables a
+/// standby or backups.
 class RollbackVolumesTest {
     private static final String FILE = """
             services:

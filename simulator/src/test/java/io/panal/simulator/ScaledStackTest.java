@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
+/// Tests deploying a stack with an autoscaled service on a simulated swarm.
 class ScaledStackTest {
     @Test
     void deployingZeroReplicasExplainsHowToStopAnAutoscaledService() {

@@ -16,7 +16,8 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The leader is lost around the time of a run, with the host that the run may be on.
+/// Tests that a scheduled job runs exactly once per scheduled time when the leader's host, which may also run the
+/// job, fails around that time.
 class SchedulesTest {
     private static final Id<Service> JOB = new Id<>("0123456789abcdefghijklmno");
     private static final int HOURS = 2;

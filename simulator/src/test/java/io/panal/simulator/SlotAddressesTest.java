@@ -14,7 +14,8 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Checks that slots with pinned volumes keep their addresses, in a dual-stack network with room for five.
+/// Tests that task slots with pinned volumes keep stable IP addresses, in a dual-stack network with five usable
+/// addresses.
 class SlotAddressesTest {
     private static final String PER_SLOT = "rows-{{.Task.Slot}}";
 
@@ -35,7 +36,7 @@ class SlotAddressesTest {
         submit(user.deployCommand(VolumeUser.spec(name, image, replicas, VolumeUser.IN_NETWORK, mounts)));
     }
 
-    /// Returns the addresses of the running tasks of `db`, in the order of their slots.
+    /// Returns the IP addresses of the running tasks of `db`, in slot order.
     private List<String> addresses() {
         return user.liveTasks("db").stream()
                 .filter(task -> swarm.runningTasks().contains(task.id()))

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Stacks with files that the real sops has encrypted. `setup/test-program` installs it, because Debian lacks it.
+/// Tests deploying stacks with files that the real sops has encrypted. `setup/test-program` installs sops, which
+/// Debian lacks.
 @RequiresPrograms("curl")
 class SopsTest {
     private static final Path PROGRAMS = Path.of("target/sops/bin").toAbsolutePath();

@@ -33,7 +33,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Somebody who deploys stacks to a simulated swarm, and notes what is asked of it.
+/// Runs Panal's CLI and stack deployments against a simulated swarm, and records the output and the mutating API
+/// requests.
 final class StackClient {
     private static final String STACK = "shop";
 
@@ -51,12 +52,14 @@ final class StackClient {
         this.environment = new LinkedHashMap<>(Map.of("DOCKER_HOST", "tcp://" + manager, "HOME", "/nowhere"));
     }
 
-    /// What happens just before a request.
+    /// A callback that runs just before each API request, to inject faults or concurrent changes.
     @FunctionalInterface
     interface RequestInterceptor {
-        /// @param number of the request, from 1
-        /// @param request its method and path
-        /// @throws IOException for a client that breaks off
+        /// Runs just before the client sends a request.
+        ///
+        /// @param number the request's sequence number, starting at 1
+        /// @param request the request's method and path
+        /// @throws IOException to simulate an interrupted client
         void before(int number, String request) throws IOException;
     }
 
@@ -65,7 +68,7 @@ final class StackClient {
         requests = 0;
     }
 
-    /// The requests that changed something, in their order and without versions, since the last time.
+    /// Returns the mutating requests since the previous call, in order and without versions.
     List<String> takeChanges() {
         List<String> made = List.copyOf(changes);
         changes.clear();
@@ -86,7 +89,7 @@ final class StackClient {
         });
     }
 
-    /// Without waiting for tasks.
+    /// Deploys the stack without waiting for the tasks, and returns the exit code.
     int deployDetached(TargetStack target, boolean prune) {
         return run((_, session) -> {
             deployment(session, target, prune).run();
@@ -113,7 +116,9 @@ final class StackClient {
         return cli(List.of()).run(List.of(words), environment(), streams());
     }
 
-    /// Runs `panal stack deploy` with a compose file.
+    /// Runs `panal stack deploy` for the stack `shop`, and returns the exit code.
+    ///
+    /// @param file the content of the compose file
     int deploy(String file, String... options) {
         List<String> words = new ArrayList<>(List.of("stack", "deploy", "-f", "-", STACK));
         words.addAll(List.of(options));
@@ -126,7 +131,7 @@ final class StackClient {
         return cli(List.of(new Subcommand.Leaf(usage, action))).run(List.of("act"), environment(), streams());
     }
 
-    /// Runs a command that must end with this status, and returns what it has printed.
+    /// Runs a command, asserts the exit status, and returns the output.
     String expect(int status, String command) {
         takeOutput();
         int ended = panal(command.split(" "));
@@ -135,7 +140,7 @@ final class StackClient {
         return text;
     }
 
-    /// The variables of the next commands, to be changed.
+    /// Returns the mutable map of environment variables for subsequent commands.
     Map<String, String> environment() {
         return environment;
     }
@@ -184,7 +189,8 @@ final class StackClient {
         }
     }
 
-    /// A stack whose services have all of its secrets and configs.
+    /// Builds a [TargetStack] for tests, in which each service uses all previously added secrets, configs and
+    /// networks.
     static final class StackBuilder {
         private final Map<ObjectKind, List<JsonObject>> parts = new LinkedHashMap<>();
         private final List<JsonObject> services = new ArrayList<>();
@@ -209,7 +215,9 @@ final class StackClient {
             return this;
         }
 
-        /// @param extraFields members of the specification, each with a comma before it
+        /// Adds a service to the stack.
+        ///
+        /// @param extraFields further JSON fields of the service's spec, each preceded by a comma
         StackBuilder service(String name, String image, String extraFields) {
             var spec = addStackLabel(parseJson("{\"Name\": \"shop_%s\"%s}".formatted(name, extraFields)));
             spec.make("Labels").put("com.docker.stack.image", image);

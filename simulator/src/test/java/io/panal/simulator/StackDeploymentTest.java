@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// Stacks deployed to a swarm of three managers and two workers.
+/// Tests stack deployments to a simulated swarm of three managers and two workers.
 class StackDeploymentTest {
     private final SimulatedSwarm swarm = SimulatedSwarm.of(new World(1), 3, 2);
     private final StackClient client = client(0);
@@ -119,7 +119,8 @@ class StackDeploymentTest {
         assertThat(client.takeChanges()).isEmpty();
     }
 
-    /// Whoever is interrupted after any of the requests deploys again, and has what one run makes.
+    /// Verifies that redeploying after an interruption at any request gives the same result as an uninterrupted
+    /// deployment.
     @Test
     void anInterruptedDeploymentIsCompletedByTheNext() {
         client.deploy(shop("one", "x", "web:1"));
@@ -267,7 +268,7 @@ class StackDeploymentTest {
         client.deployDetached(less, true);
         swarm.settle();
         assertThat(swarm.view().services().all()).hasSize(1);
-        // The service can be rolled back to what had them.
+        // The config and the secret stay, because a rollback of the service would need both.
         assertThat(configAndSecretNames()).hasSize(2);
 
         client.deployDetached(new StackBuilder().service("web", "web:2", "").target(), true);

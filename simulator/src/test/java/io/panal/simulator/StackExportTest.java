@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// `stack export` writes what runs, or fails.
+/// Tests that `stack export` writes a compose file that reproduces the running stack exactly, or fails.
 class StackExportTest {
     private static final String SHOP = """
             services:

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// `panal stack deploy` when tasks fail, requests are lost or other people interfere.
+/// Tests `panal stack deploy` when tasks fail, requests are lost, or other users make concurrent changes.
 class StackFaultsTest {
     private final SimulatedSwarm swarm = SimulatedSwarm.of(new World(1), 1, 2);
     private final StackClient client = new StackClient(swarm, swarm.machines().getFirst());
@@ -30,7 +30,7 @@ class StackFaultsTest {
         assertThat(client.deploy(file)).as(client.takeOutput()).isZero();
     }
 
-    /// @return what the command printed
+    /// Deploys a compose file, asserts exit status 1, and returns the output.
     private String assertDeployFails(String file) {
         int status = client.deploy(file, "--timeout=40s");
         String printed = client.takeOutput();
@@ -38,7 +38,7 @@ class StackFaultsTest {
         return printed;
     }
 
-    /// The images of a service's running tasks.
+    /// Returns the image of each running task of the service, without the digest.
     private List<String> runningImages(String name) {
         Service service = swarm.view().serviceNamed(name).orElseThrow();
         return swarm.view().tasksOf(service.id()).stream()
@@ -48,7 +48,7 @@ class StackFaultsTest {
                 .toList();
     }
 
-    /// Acts just before the request that is the `number`th with `part` in its path.
+    /// Registers a callback that runs just before the `number`th request whose path contains `part`.
     private void beforeRequest(int number, String part, StackClient.RequestInterceptor act) {
         var seen = new AtomicInteger();
         client.setInterceptor((all, request) -> {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The versions of files that travel with a stack.
+/// Tests the versioning of local files that `stack deploy` uploads as configs or secrets in place of a bind mount.
 class StackFilesTest {
     private final SimulatedSwarm swarm = SimulatedSwarm.of(new World(1), 1, 2);
     private final StackClient client = new StackClient(swarm, swarm.machines().getFirst());

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The history of a stack, its verdicts, and the way back.
+/// Tests a stack's release history, the recorded outcome of each release, and `stack rollback`.
 class StackReleasesTest {
     private static final String WEB = """
             services:

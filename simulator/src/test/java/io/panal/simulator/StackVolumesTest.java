@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.node.ObjectNode;
 
-/// What the commands of stacks say about pinned volumes.
+/// Tests the warnings and errors of stack commands about pinned volumes.
 class StackVolumesTest {
     private static final String DB = "services: {db: {image: db, volumes: ['data:/data']%s}}\nvolumes: {data: {%s}}\n";
 

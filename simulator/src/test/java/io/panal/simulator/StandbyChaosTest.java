@@ -16,12 +16,13 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Standbys are renewed and take over behind the fence, while machines, daemons, links and clocks fail.
+/// Tests standby replication and fenced failover while machines, daemons, links and clocks fail at random.
 /// [VolumeInvariants] checks each row that a task writes.
 class StandbyChaosTest {
     private static final String AUTO = "rows,io.panal.volume.standby=10s,io.panal.volume.takeover=auto";
 
-    /// `-Dpanal.seeds=FROM-TO` runs other seeds.
+    /// Verifies for many random seeds that no task writes to a superseded copy of a volume, and that no standby is
+    /// older than reported. `-Dpanal.seeds=FROM-TO` selects other seeds.
     @Test
     @Timeout(600)
     void noTaskWritesToAReplacedCopyAndNoCopyIsOlderThanReported() {
@@ -44,9 +45,11 @@ class StandbyChaosTest {
         private final World world;
         private final SimulatedSwarm swarm;
         private final VolumeUser user;
-        /// Only with true clocks can the leader's times be compared with the world's.
+        /// Indicates whether the machines' clocks drift. The leader's timestamps are comparable with the
+        /// simulation's time only without drift.
         private final boolean hasClockDrift;
-        /// A history either removes the service or moves it: without a service, a move would part its volumes.
+        /// Indicates whether this run removes the service instead of moving the volume. A run never does both,
+        /// because a move without a service would separate the two volumes.
         private final boolean removesService;
 
         History(long seed) {
@@ -65,7 +68,9 @@ class StandbyChaosTest {
             return user.deployCommand(VolumeUser.spec("db", "db:" + random.nextInt(3), 1, "", AUTO, "log"));
         }
 
-        /// @return the number of take-overs
+        /// Runs random faults and user commands, and asserts that the swarm recovers.
+        ///
+        /// @return the number of failovers
         long run() {
             swarm.await(swarm.managers().getFirst(), deploy());
             world.advance(Duration.ofSeconds(5));

@@ -14,7 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Standby copies and take-overs, as their users meet them.
+/// Tests the user-visible behaviour of standbys (a volume's replica on another node) and of manual and automatic
+/// failover.
 class StandbysTest {
     private static final String MANUAL = "rows,io.panal.volume.standby=60s";
     private static final String AUTO = MANUAL + ",io.panal.volume.takeover=auto";
@@ -474,7 +475,8 @@ class StandbysTest {
         assertThat(user.placements("db")).containsExactly(second);
     }
 
-    /// A new leader ends the lease of a manager before it finds that manager down (seed 1924).
+    /// Verifies that after a cluster-wide power failure no task is assigned to a volume's node that has not yet
+    /// returned. A new leader expires a manager's lease before marking that manager down (found by seed 1924).
     @ParameterizedTest(name = "back after {0} s: epoch {1}")
     @CsvSource({"75, 1", "100, 2"})
     void afterABlackoutNoTaskIsAssignedToAnUnresponsiveOwner(int seconds, long epoch) {

@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// The cluster behaves as in the transcripts. `-Dpanal.rewrite=true` writes them again; check the changes before
-/// committing them.
+/// Tests that the simulated cluster reproduces the recorded transcripts (golden files). `-Dpanal.rewrite=true`
+/// regenerates the transcripts; review the changes before committing.
 class TranscriptTest {
     private static final Path TRANSCRIPTS = Path.of("src", "test", "resources", "transcripts");
     private static final long SEED = 1;

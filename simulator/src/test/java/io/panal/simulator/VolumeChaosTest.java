@@ -16,15 +16,16 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Volumes move and are backed up, and nodes are drained, while everything fails.
-/// [VolumeInvariants] checks each row that a task writes.
+/// Tests volume moves, backups and node drains under random faults. [VolumeInvariants] checks each row that a task
+/// writes.
 class VolumeChaosTest {
     private static final List<String> VOLUMES = List.of("rows", "files", "shard-1", "shard-2");
     private static final String DRAIN = ",io.panal.volume.move=drain";
     private static final String BACKUP_LABELS = ",io.panal.backup.to=s3,io.panal.backup.schedule=* * * * *";
     private static final String SHARED = "files" + DRAIN + ",io.panal.volume.writers=many";
 
-    /// `-Dpanal.seeds=FROM-TO` runs other seeds.
+    /// Verifies for many random seeds that no row is lost and no volume has two writers. `-Dpanal.seeds=FROM-TO`
+    /// selects other seeds.
     @Test
     @Timeout(600)
     void noRowIsLostAndNoVolumeHasTwoWriters() {
@@ -72,7 +73,9 @@ class VolumeChaosTest {
                             "shard-{{.Task.Slot}}" + BACKUP_LABELS + ",io.panal.backup.verify=*/2 * * * *"));
         }
 
-        /// @return how often volumes have changed their owner
+        /// Runs random user commands and faults, and asserts that the swarm recovers and backups resume.
+        ///
+        /// @return the number of times that volumes moved to another node
         long run() {
             user.createRepository();
             specs("db:0").forEach(spec -> user.submit(user.deployCommand(spec)));

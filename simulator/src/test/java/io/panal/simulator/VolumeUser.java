@@ -23,14 +23,18 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import tools.jackson.databind.node.ObjectNode;
 
-/// A user of a simulated swarm who runs services with volumes.
+/// A test driver that builds and submits commands for services with volumes in a simulated swarm, and queries the
+/// results.
 record VolumeUser(SimulatedSwarm swarm) {
     static final Id<Network> NETWORK = new Id<>("backend");
 
-    /// Attaches a [#spec] to the network of [#createNetwork].
+    /// A task template fragment for [#spec] that attaches the service to the network of [#createNetwork].
     static final String IN_NETWORK = "\"Networks\": [{\"Target\": \"backend\"}]";
 
-    /// @param mounts each `NAME` or `NAME,LABEL=VALUE,...`
+    /// Builds the spec of a replicated service that mounts volumes.
+    ///
+    /// @param taskFields further JSON fields of the task template; may be empty
+    /// @param mounts the volumes, each as `NAME` or `NAME,LABEL=VALUE,...`
     static ServiceSpec spec(String name, String image, int replicas, String taskFields, String... mounts) {
         List<Object> all = new ArrayList<>();
         for (String mount : mounts) {
@@ -58,7 +62,8 @@ record VolumeUser(SimulatedSwarm swarm) {
         return Codec.JSON.read(json.getBytes(StandardCharsets.UTF_8), ServiceSpec.class);
     }
 
-    /// Gives a spec a disruption budget, and three seconds of monitoring. Without replicas it becomes global.
+    /// Returns a copy of the spec with a disruption budget of `limit` unavailable tasks, and an update monitor
+    /// period of three seconds. A spec with zero replicas becomes global.
     static ServiceSpec withBudget(ServiceSpec spec, int limit, String order, int parallelism) {
         var tree = (ObjectNode) Codec.JSON.tree(spec);
         tree.remove("EndpointSpec");
@@ -74,7 +79,7 @@ record VolumeUser(SimulatedSwarm swarm) {
         return Codec.JSON.read(tree.toString().getBytes(StandardCharsets.UTF_8), ServiceSpec.class);
     }
 
-    /// Creates the service, or updates it.
+    /// Returns the command that creates the service, or updates an existing service of the same name.
     Command deployCommand(ServiceSpec spec) {
         return swarm.view()
                 .serviceNamed(spec.name())
@@ -103,7 +108,7 @@ record VolumeUser(SimulatedSwarm swarm) {
                 volume.name(), new VolumeRequest.Forget(volume.home().epoch()));
     }
 
-    /// Sends a command to the first manager, and lets half a minute pass.
+    /// Submits a command to the first manager, advances virtual time by 30 seconds, and returns the response.
     Response submit(Command command) {
         Response response = swarm.await(swarm.managers().getFirst(), command);
         swarm.world().advance(Duration.ofSeconds(30));
@@ -130,7 +135,8 @@ record VolumeUser(SimulatedSwarm swarm) {
                 .toList();
     }
 
-    /// For each task that should run: the name of the machine on which it does, or why it waits.
+    /// Returns for each live task of the service the node's host name, or the reason for waiting if the task is
+    /// not running.
     List<String> placements(String service) {
         return liveTasks(service).stream()
                 .map(task -> swarm.runningTasks().contains(task.id())
@@ -142,7 +148,7 @@ record VolumeUser(SimulatedSwarm swarm) {
                 .toList();
     }
 
-    /// Creates a dual-stack overlay.
+    /// Creates the dual-stack overlay network `back` with the IPv4 subnet.
     void createNetwork(String ipv4Subnet) {
         String json = """
                 {"Name": "back", "Driver": "overlay", "EnableIPv6": true,
@@ -152,7 +158,7 @@ record VolumeUser(SimulatedSwarm swarm) {
                 NETWORK, Codec.JSON.read(json.getBytes(StandardCharsets.UTF_8), Network.NetworkSpec.class)));
     }
 
-    /// Creates the secret `s3`.
+    /// Creates the secret `s3`, which backup labels name as the repository.
     void createRepository() {
         var spec = new Secret.SecretSpec("s3", Map.of(), "eA==", Optional.empty(), Optional.empty());
         submit(new Command.CreateSecret(new Id<>("secret"), spec));

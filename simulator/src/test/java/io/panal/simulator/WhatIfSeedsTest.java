@@ -35,10 +35,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Asks about a node of a random swarm, kills or drains it, and compares the forecast with the containers that
-/// run.
+/// Tests `what-if` forecasts on random swarms: requests a forecast for a node, kills or drains the node, and
+/// compares the forecast with the running containers.
 class WhatIfSeedsTest {
-    /// `-Dpanal.seeds=FROM-TO` runs other seeds.
+    /// Verifies for many random swarms that the forecast matches the actual outcome. `-Dpanal.seeds=FROM-TO`
+    /// selects other seeds.
     @Test
     @Timeout(3600)
     void theForecastMatchesTheActualOutcome() {
@@ -104,7 +105,8 @@ class WhatIfSeedsTest {
         private final VolumeUser user;
         private final SimulatedMachine victim;
         private final boolean isDrain;
-        /// In a drain, the fenced task that stops first gets the best node (seed 10220).
+        /// Indicates whether the tasks' new nodes are unpredictable: in a drain, the fenced task that stops
+        /// first gets the best node (seed 10220).
         private boolean isPlacementRacy;
 
         Trial(long seed) {
@@ -114,7 +116,7 @@ class WhatIfSeedsTest {
             swarm = SimulatedSwarm.of(new World(seed), managers, random.nextInt(2) + (managers == 1 ? 1 : 0));
             user = new VolumeUser(swarm);
             for (int count = random.nextInt(2, 5); count > 0; count--) {
-                // Some are refused, such as a take-over with two managers.
+                // Some specs are rejected, such as automatic failover with two managers.
                 Response _ = swarm.await(swarm.managers().getFirst(), user.deployCommand(spec("s" + count)));
             }
             advanceSeconds(8);

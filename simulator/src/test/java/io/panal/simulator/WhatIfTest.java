@@ -31,12 +31,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Forecasts about what the transcript `what-if.txt` and the random swarms do not have.
+/// Tests the `what-if` forecasts that neither the transcript `what-if.txt` nor the random swarms cover.
 class WhatIfTest {
     private final SimulatedSwarm swarm = SimulatedSwarm.of(new World(1), 3, 1);
     private final VolumeUser user = new VolumeUser(swarm);
 
-    /// Asks about the node of the first task of `db`.
+    /// Forecasts the loss or drain of the node that runs the first task of `db`, on the current state plus the
+    /// changes.
     private Forecast forecast(boolean isDrain, Change... changes) {
         View view = swarm.view().after(new Batch(swarm.world().now(), List.of(changes)));
         return Forecast.of(

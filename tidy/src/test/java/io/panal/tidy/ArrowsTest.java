@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Which module may know which.
+/// Enforces the allowed dependencies between modules and packages.
 class ArrowsTest {
     @ParameterizedTest(name = "{0} knows {1}")
     @CsvSource(delimiter = '|', textBlock = """
@@ -62,7 +62,8 @@ class ArrowsTest {
                 .check(isGenerated ? Code.read(List.of(module), "classes") : Code.MAIN);
     }
 
-    /// Most tests run commands in their own process, which has every jar.
+    /// Verifies that the launcher's class path for CLI commands contains every module that the commands use. Most
+    /// tests would miss a gap, because the test process has every jar.
     @Test
     void theLaunchersCliClassPathHasEveryRequiredModule() {
         String path = Sources.lines(Sources.ROOT.resolve("panal")).stream()

@@ -5,9 +5,9 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.nio.file.Path;
 import java.util.List;
 
-/// The project's own classes, read once from where the build puts them.
+/// Provides the project's compiled classes to ArchUnit rules, imported once from the build output.
 final class Code {
-    /// Every module with code of ours; generated code is no matter of style.
+    /// The modules with hand-written code. Generated code is exempt from the style rules.
     static final List<String> MODULES = List.of(
             "core",
             "compose",
@@ -30,7 +30,7 @@ final class Code {
             "program",
             "tidy");
 
-    /// Modules whose code is made from the `.proto` files of other projects.
+    /// The modules whose code is generated from the `.proto` files of other projects.
     static final List<String> GENERATED = List.of("containerd", "buildkit");
 
     static final JavaClasses MAIN = read(MODULES, "classes");

@@ -30,7 +30,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Creates the page about all fields of all requests from the records for these requests.
+/// Generates `docs/reference/api.md`, which states how Panal treats each field of each Engine API request, from
+/// the request records.
 final class Compatibility {
     private static final String HEAD = """
             # Supported fields of requests
@@ -165,7 +166,8 @@ final class Compatibility {
         }
     }
 
-    /// Of lists and maps what they consist of.
+    /// Adds the table rows for a field, descending into records, sealed types, and the element types of lists and
+    /// maps.
     private void addField(Type type, String path) {
         if (type instanceof ParameterizedType generic && generic.getRawType() != Id.class) {
             Type[] inner = generic.getActualTypeArguments();

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// What is said of requests is what the code does.
+/// Tests that the documentation of the Engine API's request fields matches the code.
 class CompatibilityTest {
     @Test
     void theApiPageMatchesTheRequestRecords() throws IOException {
@@ -25,7 +25,8 @@ class CompatibilityTest {
                 .isEqualTo(Compatibility.page());
     }
 
-    /// Or a wish would be taken, and dropped.
+    /// Verifies that other code reads every component of the request records. Otherwise a client's option would be
+    /// accepted and silently dropped.
     @Test
     void everyFieldThatARequestMayHaveIsRead() {
         List<String> unread = new ArrayList<>();

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/// The documentation of compose files is what the planner does.
+/// Tests that `docs/reference/compose.md` matches how the stack planner treats each compose key.
 class ComposePageTest {
     private static final String SERVICE = "services.*.";
     private static final String HEAD = """
@@ -53,7 +53,8 @@ class ComposePageTest {
         return lines;
     }
 
-    /// Keys with the same treatment share a row.
+    /// Returns the Markdown table rows for the service keys or the top-level keys. Keys with the same treatment
+    /// share a row.
     private static List<String> rows(boolean ofServices) {
         Map<String, String> keys = new LinkedHashMap<>();
         Treatments.all().stream()

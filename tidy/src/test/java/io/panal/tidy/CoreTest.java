@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Core decides: it does no work itself, time and chance are given to it, and no order in it is an accident.
-/// What reads compose files keeps to the same.
+/// Enforces that the modules `core` and `compose` are deterministic: no IO or threads, time and randomness only as
+/// inputs, and no collections with unspecified iteration order.
 class CoreTest {
     private static GivenClassesConjunction noClassOfCore() {
         return noClasses().that().resideInAnyPackage("io.panal.core..", "io.panal.compose..");
@@ -98,7 +98,8 @@ class CoreTest {
                 .check(Code.MAIN);
     }
 
-    /// One element has only one order: `Set.of(a)` and `Map.of(k, v)` may stay.
+    /// Verifies that core calls no factory, collector or parallel stream with unspecified order. `Set.of(a)` and
+    /// `Map.of(k, v)` are allowed, because a single element has a fixed order.
     @ParameterizedTest(name = "{0}.{1} with {2} arguments or more")
     @CsvSource({
         "java.util.Set, of, 2",

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// What is said of the daemon's settings is what becomes of them.
+/// Tests that `docs/reference/daemon.md` matches how the daemon treats each key of `daemon.json`.
 class DaemonPageTest {
     private static final String BEGIN = "| key | flag | what becomes of it |";
 

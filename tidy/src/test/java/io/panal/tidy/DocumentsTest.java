@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The documents hold together.
+/// Tests the consistency of the project's Markdown documents: links, indexes, translations and referenced tests.
 class DocumentsTest {
     private static final Pattern LINK = Pattern.compile("!?\\[[^\\]]*\\]\\(([^)\\s]+)(?: \"[^\"]*\")?\\)");
     private static final Pattern EXTERNAL_URL = Pattern.compile("[a-z]+:.*");
@@ -72,7 +72,8 @@ class DocumentsTest {
         assertThat(listed).containsAll(entries);
     }
 
-    /// Tests run the commands of the English pages, which may divide a Spanish page's subject among themselves.
+    /// Verifies that every command on a Spanish page also appears on some English page. Tests run only the English
+    /// pages' commands, and a Spanish page's subject may span several English pages.
     @Test
     void aTranslationHasOnlyCommandsOfTheEnglishPages() {
         List<String> english = pages("start|guides|reference").stream()
@@ -130,7 +131,8 @@ class DocumentsTest {
                 .isEmpty();
     }
 
-    /// Outputs and the reference's tables cannot be wrapped.
+    /// Verifies that the guides' prose has at most 120 columns. Command output and the reference's tables cannot
+    /// be wrapped, and are exempt.
     @Test
     void theGuidesHaveAtMost120Columns() {
         assertThat(pages("start|guides|concepts"))
@@ -184,7 +186,7 @@ class DocumentsTest {
                 .toList();
     }
 
-    /// As the common renderers name a heading.
+    /// Returns the URL fragment that common Markdown renderers generate for a heading.
     private static String anchor(String heading) {
         return heading.strip()
                 .toLowerCase(Locale.ROOT)
@@ -192,7 +194,7 @@ class DocumentsTest {
                 .replace(' ', '-');
     }
 
-    /// The same lines with those of code blocks emptied.
+    /// Returns the Markdown lines with each line of a code block replaced by an empty line.
     private static List<String> blankCodeBlocks(List<String> lines) {
         List<String> prose = new ArrayList<>();
         boolean isCode = false;

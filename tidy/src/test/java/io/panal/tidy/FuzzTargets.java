@@ -50,7 +50,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.platform.commons.support.ReflectionSupport;
 
-/// The hand-written parsers of outside input. Each may throw checked exceptions, and those that its line names.
+/// Lists the hand-written parsers of untrusted input as fuzzing targets. A parser may throw only checked
+/// exceptions and the unchecked exceptions that the parser's entry lists.
 public final class FuzzTargets {
     private static final String DOCKERFILE = """
             # escape=\\
@@ -134,7 +135,10 @@ public final class FuzzTargets {
 
     private FuzzTargets() {}
 
-    /// @param example one character for each byte
+    /// A parser to fuzz, with a seed input.
+    ///
+    /// @param example the seed input, with a character for each byte
+    /// @param refusals the unchecked exception types that the parser may throw
     record Target(String example, Parser parser, List<Class<?>> refusals) {}
 
     interface Parser {
@@ -155,7 +159,7 @@ public final class FuzzTargets {
         return new Target(example, parser, List.of(refusals));
     }
 
-    /// Jazzer calls this; the first byte chooses the target.
+    /// Runs a parser on a fuzzing input, as Jazzer's entry point. The first byte selects the parser.
     public static void fuzzerTestOneInput(byte[] bytes) throws Throwable {
         if (bytes.length == 0) {
             return;
@@ -170,7 +174,9 @@ public final class FuzzTargets {
         }
     }
 
-    /// Calls a static method that is not public.
+    /// Invokes a non-public static method by reflection.
+    ///
+    /// @param name the method as `package.Class#method`, without the prefix `io.panal.`
     private static void invokeStatic(String name, Object... arguments) throws Throwable {
         String[] parts = name.split("#");
         Method method = Arrays.stream(type(parts[0]).getDeclaredMethods())
@@ -188,7 +194,7 @@ public final class FuzzTargets {
         return "%-124s%-32s%-356s".formatted("a", octalSize, kind).replace(' ', '\0');
     }
 
-    /// Sets the checksums, which a fuzzer would hardly get past.
+    /// Parses the input as a tar archive, after fixing the header checksums, which a fuzzer would rarely guess.
     private static void parseTar(Input input) throws IOException {
         byte[] bytes = input.bytes();
         for (int block = 0; block + 512 <= bytes.length; block += 512) {
@@ -226,7 +232,8 @@ public final class FuzzTargets {
                 .ifPresent(query -> query.response(List.of(InetAddress.getLoopbackAddress()), true));
     }
 
-    /// Every manager reads these labels while it applies a change, so nothing may be thrown.
+    /// Parses `key=value` lines as a service's route labels. Every manager parses these labels while applying a
+    /// Raft entry, so the parser must never throw.
     private static RouteClaim parseRouteLabels(String prefix, String lines) {
         Map<String, String> labels = new TreeMap<>();
         lines.lines()

@@ -12,7 +12,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Feeds [FuzzTargets] with changed examples; with `-Dpanal.fuzz.seconds` also by Jazzer, which is slow to start.
+/// Fuzzes the [FuzzTargets] with mutations of the seed inputs. With `-Dpanal.fuzz.seconds`, also runs Jazzer,
+/// which is slow to start.
 class FuzzTest {
     private static final List<String> MUTATIONS =
             List.of("", "\0", "\377", "9".repeat(20), "-", " ", "\n", "\\", "\"", ":", "/", "0");
@@ -37,7 +38,9 @@ class FuzzTest {
         }
     }
 
-    /// @param failures one for each place that throws
+    /// Runs a fuzzing input, and records any unexpected exception.
+    ///
+    /// @param failures the collected failures, with an entry for each code location that throws
     private static void feed(String input, Map<String, String> failures) {
         try {
             FuzzTargets.fuzzerTestOneInput(input.getBytes(StandardCharsets.ISO_8859_1));

@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// Keeps new shares of the heap from appearing beside the account, see `docs/decisions/memory-account.md`.
+/// Enforces that new code claims memory from `MemoryAccount`, instead of taking a separate share of the heap. See
+/// `docs/decisions/memory-account.md`.
 class HeapSharesTest {
     @Test
     void onlyTheAccountTakesAShareOfTheHeap() {

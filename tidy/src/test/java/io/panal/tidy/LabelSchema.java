@@ -15,10 +15,11 @@ import java.util.stream.Stream;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Makes the JSON Schema (draft 7) for the labels in a compose file from their table. It says nothing about other keys,
-/// so an editor can use it beside the schema of the Compose Specification.
+/// Generates the JSON Schema (draft 7) for Panal's labels in a compose file, from the label table. The schema
+/// leaves all other keys unconstrained, so an editor can combine the schema with the Compose Specification's
+/// schema.
 final class LabelSchema {
-    /// A value with a variable cannot be judged before the deployment.
+    /// A regex for values that contain a `$` variable, which cannot be validated before the deployment.
     private static final String VARIABLE = "[^$]*\\$[\\s\\S]*";
 
     private static final String NON_PANAL_KEY = "(?!io\\.panal\\b)";
@@ -43,7 +44,9 @@ final class LabelSchema {
 
     private LabelSchema() {}
 
-    /// @param texts gives a setting's text in Markdown
+    /// Returns the schema as formatted JSON.
+    ///
+    /// @param texts the function that returns a setting's description in Markdown
     static String of(Function<Setting<?>, String> texts) {
         ObjectNode schema = (ObjectNode) Codec.JSON.parse(FRAME.getBytes(StandardCharsets.UTF_8));
         for (LabelPlace place : EnumSet.complementOf(EnumSet.of(LabelPlace.SWARM))) {
@@ -70,7 +73,10 @@ final class LabelSchema {
         return schema.toPrettyString() + "\n";
     }
 
-    /// YAML reads `2` and `true` as no texts, and a pattern judges only texts. The stock client refuses `true`.
+    /// Adds a setting's description, types, numeric bounds, default and examples to the schema rule.
+    ///
+    /// YAML parses `2` and `true` as non-strings, and a `pattern` validates only strings. Booleans are not
+    /// allowed, because the stock Docker client rejects `true`.
     private static void describe(Setting<?> setting, String text, ObjectNode rule) {
         ValueType<?> type = setting.type();
         rule.put(

@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// The published schema, judged by python-jsonschema.
+/// Tests the published JSON Schema for labels, by validating compose files with python-jsonschema.
 @RequiresPrograms({"/usr/lib/python3/dist-packages/jsonschema", "/usr/lib/python3/dist-packages/yaml"})
 class LabelSchemaTest {
     private static final String VALIDATOR = """

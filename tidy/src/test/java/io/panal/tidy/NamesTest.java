@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A name says what a thing is.
+/// Enforces the project's naming conventions, and restricts which packages may print or exit the process.
 class NamesTest {
     @ParameterizedTest
     @ValueSource(strings = {"\\w*Utils?", "\\w*Helpers?", "\\w*Impl", "\\w+Base", "Abstract\\w*"})
@@ -21,7 +21,8 @@ class NamesTest {
         noClasses().should().haveNameMatching(".*[.$]" + pattern).check(Code.MAIN);
     }
 
-    /// `Manager` alone is the cluster's; there is no manager of anything else.
+    /// Verifies that no class has the suffix `Manager`. The word is reserved for the swarm's manager, the class
+    /// `Manager`.
     @Test
     void noClassHasTheSuffixManager() {
         noClasses().should().haveNameMatching(".*[.$]\\w+Manager").check(Code.MAIN);
@@ -38,7 +39,8 @@ class NamesTest {
                 .check(Code.MAIN);
     }
 
-    /// What a library calls so is called so by who implements it.
+    /// Verifies that no method is named `getX`. Methods that implement a library's interface must keep the
+    /// library's name, and are exempt.
     @Test
     void noMethodHasThePrefixGet() {
         noMethods().that(areNamedByUs()).should().haveNameMatching("get[A-Z].*").check(Code.MAIN);
@@ -81,7 +83,8 @@ class NamesTest {
         classes().that().haveSimpleNameEndingWith("Test").should().notBePublic().check(Code.TESTS);
     }
 
-    /// The formatter once broke a comment so that its last word became a constant.
+    /// Verifies that enum constants are upper case. The formatter once wrapped a comment so that the last word
+    /// became a constant.
     @Test
     void enumConstantsAreCapitals() {
         fields().that()

@@ -35,8 +35,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// The manual's lists of commands, labels, metrics and problems are made from the code.
-/// `./test ReferencePagesTest -Dpanal.rewrite=true` writes them.
+/// Tests that the manual's reference pages for commands, labels, metrics and problems match the text generated
+/// from the code. `./test ReferencePagesTest -Dpanal.rewrite=true` regenerates the pages.
 class ReferencePagesTest {
     private static final Pattern COMMANDS = Pattern.compile("(?m)^.*Commands:\n((?: +.*\n)+)");
     private static final Pattern COMMAND = Pattern.compile("(?m)^  ([a-z][a-z-]*) {2,}");
@@ -177,7 +177,7 @@ class ReferencePagesTest {
                 .hasContent(made);
     }
 
-    /// The help of a command, and that of the commands below it.
+    /// Renders the help of a command and of all subcommands as Markdown.
     private static String renderHelp(Cli cli, List<String> words) {
         var out = new ByteArrayOutputStream();
         var stream = new PrintStream(out, true, StandardCharsets.UTF_8);
@@ -185,7 +185,7 @@ class ReferencePagesTest {
                 append(words, "--help"), Map.of(), new Streams(InputStream.nullInputStream(), stream, stream, false));
         String help = out.toString(StandardCharsets.UTF_8).replaceAll("(?m) +$", "");
         assertThat(status).as(help).isZero();
-        // A command that reads its own words has one help for all of them.
+        // A command with a custom argument parser has a single help text for all subcommands.
         boolean isGroup = help.contains("COMMAND --help");
         String below = COMMANDS.matcher(isGroup ? help : "")
                 .results()
@@ -255,12 +255,14 @@ class ReferencePagesTest {
                 .collect(Collectors.joining());
     }
 
-    /// A heading with the doc comment of a constant.
+    /// Renders a Markdown section whose text is the doc comment of an enum constant.
     private static String renderEntry(String heading, Enum<?> constant) {
         return "\n### %s\n\n%s".formatted(heading, readDocComment(constant.getDeclaringClass(), constant.name() + "[(,;]"));
     }
 
-    /// @param declaration a pattern for the code after the comment
+    /// Reads the doc comment of a declaration from the source file of `owner`.
+    ///
+    /// @param declaration a regex for the code that follows the comment
     private static String readDocComment(Class<?> owner, String declaration) {
         String type = owner.getNestHost().getName();
         Path source = Sources.ROOT.resolve(

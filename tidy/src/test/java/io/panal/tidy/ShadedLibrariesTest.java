@@ -12,7 +12,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Test;
 
-/// The bill of materials and `security.md` name the libraries that Ratis has copied into its jar.
+/// Tests that the bill of materials and `security.md` list the libraries that are shaded into the Ratis jar.
 ///
 /// `-Dpanal.rewrite=true` writes the versions into the page.
 class ShadedLibrariesTest {

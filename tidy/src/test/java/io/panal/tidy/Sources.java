@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The project's files as they are written.
+/// Lists and reads the project's hand-written files, for tests that check source text.
 final class Sources {
     /// The project's root directory.
     static final Path ROOT = root();
@@ -31,14 +31,16 @@ final class Sources {
         return Files.exists(path);
     }
 
-    /// Files whose names end so, generated and fetched ones apart, in the order of their paths.
+    /// Returns the project's files whose names have the suffix, sorted by path. Excludes generated and downloaded
+    /// files.
     static List<Path> filesEndingWith(String suffix) {
         return FILES.stream()
                 .filter(path -> path.getFileName().toString().endsWith(suffix))
                 .toList();
     }
 
-    /// Does not enter the directories in which other tests create and delete files meanwhile.
+    /// Lists the files below a directory, without entering the excluded directories, where other tests create and
+    /// delete files concurrently.
     private static Stream<Path> listRecursively(Path directory) {
         try (Stream<Path> entries = Files.list(directory)) {
             return entries
@@ -59,7 +61,7 @@ final class Sources {
         }
     }
 
-    /// As a reader finds it: `core/src/main/...:12`.
+    /// Formats a file and a zero-based line index as a source location, such as `core/src/main/...:12`.
     static String formatLocation(Path path, int index) {
         return ROOT.relativize(path) + ":" + (index + 1);
     }

@@ -14,13 +14,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// What only the source text shows.
+/// Enforces the coding rules that can be checked only in source text, not in bytecode.
 class SourcesTest {
     private static final Pattern UNFINISHED = Pattern.compile("\\b([T]ODO|[F]IXME|X[X]X)\\b(?!.*#\\d+)");
     private static final Pattern PAUSE = Pattern.compile("\\bThread\\.sl[e]ep\\(");
     private static final Pattern LOOP = Pattern.compile("^\\s*(\\} )?(while|for|do)\\b.*");
-    /// The formatter puts the closing brace on a line of its own; a comment that says why nothing is to be done is
-    /// enough.
+    /// Matches an empty catch block, also across lines, because the formatter puts the closing brace on a separate
+    /// line. A block with an explanatory comment does not match.
     private static final Pattern EMPTY_CATCH = Pattern.compile("catch \\([^)]*\\) \\{\\s*\\}");
     private static final Pattern SKIPPED = Pattern.compile("@[D]isabled\\b");
     private static final Pattern ASSUMPTION = Pattern.compile("\\bassum[e](True|False|That)\\([^;]*;");
@@ -28,13 +28,14 @@ class SourcesTest {
     private static final Pattern OWN_AS_NAME = Pattern.compile("\\b(own|OWN)\\b");
     private static final Pattern FILTER_AS_IF = Pattern.compile("\\.(filter|takeWhile|dropWhile)\\(\\s*_\\s*->");
 
-    /// Text blocks, strings, characters and comments.
+    /// Matches Java text blocks, string literals, character literals and comments.
     private static final Pattern LITERAL_OR_COMMENT =
             Pattern.compile("(?s)\"{3}.*?(?<!\\\\)\"{3}|\"(?:[^\"\\\\]++|\\\\.)*+\"|'\\\\?.'|//[^\\n]*|/\\*.*?\\*/");
 
     private static final int LOOP_LOOKBACK_LINES = 10;
     private static final Pattern CLASS = Pattern.compile("\\bio\\.panal(\\.[a-z]\\w*)+\\.[A-Z]\\w*");
-    /// Made by the build from BuildKit's and containerd's definitions.
+    /// Matches the names of classes that the build generates from BuildKit's and containerd's protocol
+    /// definitions.
     private static final Pattern GENERATED = Pattern.compile("io\\.panal\\.(buildkit|containerd)\\..*");
 
     @Test
@@ -74,7 +75,8 @@ class SourcesTest {
         assertThat(swallowed).isEmpty();
     }
 
-    /// The compiler does not see names in texts: of main classes in scripts, and of loaded classes in tests.
+    /// Verifies that every fully qualified Panal class name in sources, scripts and documents exists. The compiler
+    /// does not check main classes in scripts, or classes that tests load by name.
     @Test
     void everyClassNamedInAStringOrScriptExists() {
         Set<String> classes = Sources.filesEndingWith(".java").stream()
@@ -100,7 +102,8 @@ class SourcesTest {
         assertThat(unknown).isEmpty();
     }
 
-    /// Error Prone's InvalidThrows says nothing about a name that it cannot resolve.
+    /// Verifies that every throws tag in a doc comment names an existing exception class. Error Prone's
+    /// InvalidThrows ignores unresolvable names.
     @Test
     void everyExceptionInAThrowsTagExists() {
         Set<String> known = Code.MAIN.stream()
@@ -130,7 +133,8 @@ class SourcesTest {
                 .allMatch(assumption -> assumption.contains("\"this kernel") || assumption.contains("\"this host"));
     }
 
-    /// A pause between two looks at a condition is polling; a pause alone is a guess.
+    /// Verifies that tests sleep only inside a polling loop. A sleep without a condition only guesses how long an
+    /// operation takes.
     @Test
     void testsSleepOnlyInPollingLoops() {
         List<String> guesses = new ArrayList<>();
@@ -178,7 +182,8 @@ class SourcesTest {
                 .toList();
     }
 
-    /// The indexes of the lines where the pattern begins outside comments and literals.
+    /// Returns the zero-based indexes of the lines on which a match of the pattern begins, ignoring comments and
+    /// literals.
     private static List<Integer> codeLinesWith(Pattern pattern, String text) {
         String code = LITERAL_OR_COMMENT.matcher(text).replaceAll(prose -> prose.group().replaceAll("[^\\n]+", " "));
         return pattern.matcher(code)

@@ -18,20 +18,23 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// Files that strangers control are touched in one way, see `docs/decisions/strangers-files.md`.
+/// Enforces that untrusted files, such as the files of containers and images, are accessed only in the way that
+/// `docs/decisions/strangers-files.md` describes.
 ///
-/// The lists of exceptions are compared exactly, so none outlives its reason.
+/// The allow lists are compared exactly, so an obsolete exception fails the test.
 class UntrustedFilesTest {
-    /// Java's ways through a tree go by paths, so a link that is swapped in leads them elsewhere.
+    /// A regex for the JDK methods that walk a directory tree by path, and can therefore be redirected by a
+    /// swapped-in symlink.
     private static final String TREE_WALK_METHODS = "Files\\.(walk|walkFileTree|find)|File\\.list(Files)?";
 
-    /// These open whatever has the name: a link's target, a FIFO, a device. Some also read without a limit.
+    /// A regex for the methods that open a path regardless of the file type, such as a symlink's target, a FIFO or
+    /// a device. Some of the methods also read without a size limit.
     private static final String OPEN_BY_NAME_METHODS = TREE_WALK_METHODS
             + "|Files\\.(new[A-Z]\\w+|read(AllBytes|AllLines|String)|lines|list|write\\w*|copy|mismatch|setLastModifiedTime)"
             + "|Directories\\.\\w+"
             + "|(Asynchronous)?FileChannel\\.open|(File(Input|Output)Stream|File(Reader|Writer)|RandomAccessFile)\\.<init>";
 
-    /// Who calls one of these has a stranger's paths, or runs under a stranger's root.
+    /// A regex for the methods whose callers handle untrusted paths, or run under an untrusted root directory.
     private static final String UNTRUSTED_PATH_METHODS = "PrivateRoot\\.\\w+|FileHandle\\.\\w+|FileArchive\\.\\w+|Volume\\.data"
             + "|Containers\\.(files|filesOf|ownFiles|writtenFiles)|LayerFiles\\.layers|WritableLayer\\.(upper|lower)"
             + "|Accounts\\.under|ImagePaths\\.\\w+|Machines\\.root|Folder\\.(upper|data)";
@@ -115,7 +118,8 @@ class UntrustedFilesTest {
         }
     }
 
-    /// A class counts together with the classes inside it.
+    /// Returns the methods that open a file by name in a class that handles untrusted paths. Nested classes count
+    /// as part of the outermost class.
     private static Set<String> findUnsafeOpens(JavaClasses classes) {
         Set<String> exposed = classes.stream()
                 .filter(type -> !callers(Stream.of(type), UNTRUSTED_PATH_METHODS).isEmpty())
@@ -128,7 +132,7 @@ class UntrustedFilesTest {
         return type.getName().split("\\$", 2)[0];
     }
 
-    /// The methods that call or refer to a method whose `Class.name` matches.
+    /// Returns the methods that call or reference a method whose `Class.name` matches the regex `called`.
     private static Set<String> callers(Stream<JavaClass> classes, String called) {
         var isCalled = Pattern.compile(called).asMatchPredicate();
         return classes.flatMap(type -> type.getAccessesFromSelf().stream())

@@ -1,4 +1,4 @@
-/// The server for the page: a playground with machines on this host, and a dashboard for any swarm.
+/// Serves the web page: a playground with machines on this host, and a dashboard for any swarm.
 ///
 /// **Invariant:** changes clusters only through the Engine API, and machines only through `machines`.
 @NullMarked

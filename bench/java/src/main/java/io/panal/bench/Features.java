@@ -14,13 +14,16 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntSupplier;
 
-/// The leader's time for one service with each feature, at two sizes. Work that grows faster than the service shows
-/// in the last column: the largest growth of a phase's time for each replica.
+/// Benchmarks the leader's CPU time for one service with each feature, at two replica counts.
+///
+/// The last column reveals superlinear work: the largest factor by which any phase's time per replica grows.
 final class Features {
     private static final List<String> PHASES = List.of("create", "sweep", "update", "drain", "remove");
+    /// The id of the benchmarked service.
     private static final Id<Service> WEB = new Id<>("web");
 
-    /// Name, then fields of the service, of its task template and of its container. A backtick is a quote in a label.
+    /// The benchmarked features. Each row has a name, then JSON fields for the service, the task template and the
+    /// container. A backtick stands for a quote inside a label.
     private static final String FEATURE_TABLE = """
             plain | | |
             slot volumes | | | 'Mounts': [{'Type': 'volume', 'Source': 'd{{.Task.Slot}}', 'Target': '/d'}],
@@ -46,7 +49,9 @@ final class Features {
 
     private Features() {}
 
-    /// @param namePattern a regular expression for the features' names
+    /// Prints the leader's CPU time for each feature and lifecycle phase, at `few` and at `many` replicas.
+    ///
+    /// @param namePattern a regular expression that selects features by name
     static void measure(int nodes, int few, int many, String namePattern) {
         System.out.printf("ms at %d and %d replicas on %d nodes%n%-16s", few, many, nodes, "");
         PHASES.forEach(phase -> System.out.printf("%14s", phase));
@@ -78,6 +83,8 @@ final class Features {
         return best;
     }
 
+    /// Creates, idles, updates, drains and removes one service, and returns the CPU milliseconds of each of the
+    /// [#PHASES].
     private static double[] measureLifecycle(List<String> feature, int nodes, int replicas) {
         Leader leader = newLeaderWithFixtures(nodes);
         IntSupplier lacking = () -> replicas - leader.view().countOf(WEB).running();
@@ -94,6 +101,8 @@ final class Features {
         return new double[] {created, swept, updated, drained, finishPhase(leader, 20, () -> leader.view().tasksOf(WEB).size())};
     }
 
+    /// Advances simulated time, verifies that no task is unfinished, and returns the CPU milliseconds since the
+    /// previous phase.
     private static double finishPhase(Leader leader, int seconds, IntSupplier unfinished) {
         leader.advanceTime(seconds);
         if (unfinished.getAsInt() != 0) {

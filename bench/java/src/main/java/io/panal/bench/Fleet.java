@@ -25,7 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/// States of clusters that have come to rest: nodes that are ready, and services whose tasks run on them.
+/// Builds converged cluster states for benchmarks: ready nodes, and services whose tasks all run.
 final class Fleet {
     static final Instant START_TIME = Instant.parse("2026-01-01T00:00:00Z");
     static final Id<Node> MANAGER = new Id<>("manager00000000000000000a");
@@ -38,7 +38,9 @@ final class Fleet {
     private final List<Id<Node>> nodes = new ArrayList<>();
     private View view = View.EMPTY;
 
-    /// @param workers each with 64 cores and 256 GiB
+    /// Creates a cluster state with one manager and ready workers.
+    ///
+    /// @param workers the number of workers, each with 64 cores and 256 GiB
     Fleet(int workers) {
         put(new Cluster(
                 id("cluster"),
@@ -60,7 +62,7 @@ final class Fleet {
         return new Id<>(text);
     }
 
-    /// 25 characters of base 36, as real ones are.
+    /// Returns a random id of 25 base-36 characters, in the format of real ids.
     private <T> Id<T> randomId() {
         byte[] bytes = new byte[16];
         random.nextBytes(bytes);
@@ -86,7 +88,9 @@ final class Fleet {
         return spec(name, replicas, "");
     }
 
-    /// @param extraFields further fields of the task's template, each followed by a comma
+    /// Returns the spec of a replicated nginx service with small reservations.
+    ///
+    /// @param extraFields further JSON fields of the task template, each followed by a comma
     static ServiceSpec spec(String name, long replicas, String extraFields) {
         String json = """
                 {"Name": "%s", "TaskTemplate": {%s "ContainerSpec": {"Image": "nginx:1.27"}, "Resources": {"Reservations":
@@ -95,7 +99,7 @@ final class Fleet {
         return Codec.JSON.read(json.getBytes(StandardCharsets.UTF_8), ServiceSpec.class);
     }
 
-    /// Services whose tasks all run, dealt out over the workers.
+    /// Adds services whose tasks all run, distributed round-robin over the workers.
     Fleet addRunningServices(int services, int tasksPerService) {
         int nodeIndex = 0;
         for (int i = 0; i < services; i++) {
@@ -129,7 +133,8 @@ final class Fleet {
         }
     }
 
-    /// By way of the log's bytes, as each manager reads them: what it holds is its own.
+    /// Applies the pending changes to the view after a round trip through the Raft log's encoding. As on a real
+    /// manager, the view then shares no objects with the proposer.
     private void commit() {
         Batch batch = new Batch(START_TIME, changes);
         view = view.after(Codec.BINARY.read(Codec.BINARY.write(batch), Batch.class));

@@ -30,7 +30,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// A leader alone with its state: every batch is committed at once, and time is given.
+/// Drives a leading [Manager] for benchmarks, and measures the CPU time. Every batch is committed immediately, and
+/// time is simulated.
 final class Leader {
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
@@ -56,7 +57,7 @@ final class Leader {
         return view;
     }
 
-    /// Forgets what was measured so far.
+    /// Resets the batch count and the measured CPU times to zero.
     void resetCounters() {
         batches = 0;
         turnNanos = 0;
@@ -67,12 +68,13 @@ final class Leader {
         return batches;
     }
 
-    /// Processor time of the manager's own work.
+    /// Returns the CPU time that the leader has spent on events and orders since the last reset, in milliseconds.
     double turnMillis() {
         return turnNanos / 1e6;
     }
 
-    /// Processor time of bringing the committed batches into the state, which each manager does.
+    /// Returns the CPU time spent applying committed batches to the state since the last reset, in milliseconds.
+    /// Every manager has this cost.
     double commitMillis() {
         return commitNanos / 1e6;
     }
@@ -83,7 +85,8 @@ final class Leader {
         runUntilIdle();
     }
 
-    /// Opens a session for each node. The nodes then acknowledge their orders, and report each new task as running.
+    /// Opens a session for each node. The simulated nodes then acknowledge orders, and report each new task as
+    /// running.
     void connect() {
         for (Node node : view.nodes().all()) {
             sessions.put(node.id(), new LastOrders());
@@ -93,7 +96,8 @@ final class Leader {
         runUntilIdle();
     }
 
-    /// Lets time pass, so that delayed orders are sent. The nodes' heartbeats are not measured.
+    /// Advances the simulated clock second by second, so that delayed orders are sent. The nodes' heartbeats are
+    /// not measured.
     void advanceTime(int seconds) {
         for (int i = 0; i < seconds; i++) {
             for (Id<Node> node : sessions.keySet()) {
@@ -104,6 +108,7 @@ final class Leader {
         }
     }
 
+    /// Simulates a node that acknowledges the orders, and reports each changed task in the desired state.
     private void simulateNode(ManagerEffect.Assign order) {
         long begin = THREADS.getCurrentThreadCpuTime();
         Downward message = sessions.get(order.node()).encode(order.session(), order.assignments());

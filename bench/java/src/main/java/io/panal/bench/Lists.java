@@ -13,10 +13,11 @@ import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Optional;
 
-/// What a manager's answers to lists cost in processor time, down to their bytes.
+/// Benchmarks the CPU time of a manager's responses to list requests, including the JSON serialization.
 final class Lists {
     private Lists() {}
 
+    /// A stub that fails on any use, because list requests need no keys.
     private static final KeyMaker NO_KEYS = new KeyMaker() {
         @Override
         public Cluster.Rotation prepareRotation(
@@ -43,7 +44,7 @@ final class Lists {
         }
     }
 
-    /// Asks about each worker, as `panal node what-if` does.
+    /// Prints the CPU time of `panal node what-if` for single workers, and for all workers together.
     static void measureWhatIf(View view) {
         var threads = ManagementFactory.getThreadMXBean();
         List<String> paths = view.nodes().all().stream()
@@ -61,6 +62,7 @@ final class Lists {
         System.out.printf("what-if of all %,d nodes: %.1f s%n", paths.size(), (threads.getCurrentThreadCpuTime() - begin) / 1e9);
     }
 
+    /// Handles one GET request, and returns the CPU time and response size as text.
     private static String measureRequest(View view, String path, String query) {
         var threads = ManagementFactory.getThreadMXBean();
         ClusterApi api = new ClusterApi(() -> "unused", NO_KEYS);

@@ -26,7 +26,8 @@ import io.panal.core.model.Task;
 import io.panal.core.model.Id;
 import io.panal.core.codec.Codec;
 
-/// What the parts of a turn cost for one task, in a small state and in a large one.
+/// JMH microbenchmarks of the per-task costs in a leader's turn (lookup, apply, encode, decode), in a small and a
+/// large cluster state.
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
@@ -45,6 +46,7 @@ public class Parts {
     private Batch batch = new Batch(Instant.EPOCH, List.of());
     private byte[] encodedBatch = {};
 
+    /// Builds a cluster state with 1,000 workers and the parameterized number of tasks, and a sample batch.
     @Setup
     public void fill() {
         view = new Fleet(1_000).addRunningServices(tasks / 100, 100).view();
@@ -61,23 +63,27 @@ public class Parts {
                         .toList());
     }
 
+    /// Measures the lookup of a random task by id.
     @Benchmark
     public Optional<Task> find() {
         return view.tasks().find(allTasks.get(random.nextInt(tasks)).id());
     }
 
+    /// Measures building a batch of task changes and applying the batch to the state, per change.
     @Benchmark
     @OperationsPerInvocation(CHANGES_PER_BATCH)
     public View apply() {
         return view.after(randomShutdownBatch());
     }
 
+    /// Measures serializing a batch for the Raft log, per change.
     @Benchmark
     @OperationsPerInvocation(CHANGES_PER_BATCH)
     public byte[] encode() {
         return Codec.BINARY.write(batch);
     }
 
+    /// Measures deserializing a batch from a Raft log entry, per change.
     @Benchmark
     @OperationsPerInvocation(CHANGES_PER_BATCH)
     public Batch decode() {

@@ -35,11 +35,12 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Workers that run no containers. Each joins with the token, has its own certificate and TLS connection, sends
-/// heartbeats, and reports a task as running as soon as it is ordered. The tasks of a service called
-/// `crashing` fail a second later.
+/// Load-tests real managers with simulated workers that run no containers. Each worker joins with the token, has a
+/// separate certificate and TLS connection, sends heartbeats, and reports each assigned task as running
+/// immediately. The tasks of a service named `crashing` fail one second later.
 ///
-/// `NODES TOKEN MANAGER...`; prints the numbers of connected nodes and of ended sessions every second.
+/// The arguments are `NODES TOKEN MANAGER...`. The numbers of connected nodes and of ended sessions are printed
+/// every second.
 public final class SimulatedNodes {
     private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(5);
     private static final int CONCURRENT_JOINS_MAX = 16;
@@ -48,6 +49,9 @@ public final class SimulatedNodes {
 
     private SimulatedNodes() {}
 
+    /// Joins the simulated workers to a swarm, and prints the connection counts until stdout is closed.
+    ///
+    /// @param arguments the number of nodes, the join token, and the managers' addresses
     public static void main(String[] arguments) throws InterruptedException {
         JoinToken token = JoinToken.parse(arguments[1]).orElseThrow();
         List<String> managers = List.of(arguments).subList(2, arguments.length);
@@ -62,7 +66,9 @@ public final class SimulatedNodes {
         }
     }
 
+    /// An action of a simulated node that may block and be interrupted.
     private interface BlockingAction {
+        /// Performs the blocking action on the calling thread.
         void run() throws InterruptedException;
     }
 
@@ -74,6 +80,7 @@ public final class SimulatedNodes {
         }
     }
 
+    /// One simulated worker, which speaks the real session protocol with a manager, and fakes the task reports.
     private static final class Worker implements NodeServices {
         private final Node.Description description;
         private final String address;
@@ -99,7 +106,8 @@ public final class SimulatedNodes {
             Thread.startVirtualThread(() -> runExpectingNoInterrupt(this::sendMessages));
         }
 
-        /// Has its own thread, as in a real node: sending may wait until the received messages are read.
+        /// Sends the queued messages and periodic heartbeats. Runs on a separate thread, as in a real node,
+        /// because sending may block until the received messages are read.
         private void sendMessages() throws InterruptedException {
             Deadline beat = Deadline.after(HEARTBEAT_INTERVAL);
             while (true) {
@@ -159,6 +167,7 @@ public final class SimulatedNodes {
             }
         }
 
+        /// Reports each assigned task as having reached the desired state, unless already reported.
         private void reportDesiredStates(List<Assignment> orders) {
             List<Report> reports = new ArrayList<>();
             for (Assignment order : orders) {

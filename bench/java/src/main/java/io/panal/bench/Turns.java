@@ -15,16 +15,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// What the leader's turns cost in processor time, without log, links and nodes.
+/// Benchmarks the CPU time of the leader's turns (passes of the reconciliation loop), without Raft log, network
+/// links or real nodes.
 ///
-/// `place NODES TASKS [SERVICES]`, `steps NODES TASKS`, or `more`, `waiting`, `network`, `what-if` or `lists`
-/// with `NODES SERVICES TASKS_OF_EACH`
+/// The arguments are `place NODES TASKS [SERVICES]`, `steps NODES TASKS`, `features NODES FEW MANY`, or any of
+/// `more`, `waiting`, `network`, `what-if` and `lists` with `NODES SERVICES TASKS_OF_EACH`.
 public final class Turns {
     private static final String NETWORK_ATTACHMENT_JSON = "\"Networks\": [{\"Target\": \"net\"}],";
     private static final String UNSATISFIABLE_PLACEMENT_JSON = "\"Placement\": {\"Constraints\": [\"node.labels.zone==none\"]},";
 
     private Turns() {}
 
+    /// Runs the benchmark that the first argument names, with the remaining arguments as sizes.
     public static void main(String[] arguments) {
         int[] numbers = java.util.Arrays.stream(arguments)
                 .skip(1)
@@ -76,6 +78,7 @@ public final class Turns {
         }
     }
 
+    /// Measures the heap per task in a large cluster, and the CPU time for adding one service.
     private static void measureOneMoreService(int nodes, int services, int tasksPerService) {
         long before = usedHeapBytes();
         View view = new Fleet(nodes).addRunningServices(services, tasksPerService).view();
@@ -95,7 +98,8 @@ public final class Turns {
         }
     }
 
-    /// Half of the services find no node, the others no address.
+    /// Measures creating and removing a service while many tasks are pending. Half of the pending services lack a
+    /// suitable node, and the other half lack an IP address.
     private static void measureWithPendingTasks(int nodes, int services, int tasksPerService) {
         Leader leader = new Leader(new Fleet(nodes).view());
         createNetwork(leader, "10.200.0.0/29");
@@ -114,7 +118,8 @@ public final class Turns {
         }
     }
 
-    /// Every node of the network gets orders for each new task: when it has its address, and when it runs.
+    /// Measures adding a service to a large overlay. Every node of the overlay receives orders twice for each new
+    /// task: after the address is allocated, and once the task runs.
     private static void measureOverlayUpdates(int nodes, int services, int tasksPerService) {
         Leader leader = new Leader(new Fleet(nodes).view());
         createNetwork(leader, "10.200.0.0/14");
@@ -141,7 +146,8 @@ public final class Turns {
         return all.stream().sorted().toList().get(all.size() / 2);
     }
 
-    /// One task after the other is replaced or completes; the others only exist.
+    /// Measures single steps of large rolling updates and jobs, in which one task at a time is replaced or
+    /// completes while all other tasks stay unchanged.
     private static void measureIncrementalSteps(int nodes, int tasks) {
         String update = "\"UpdateConfig\": {\"Parallelism\": 1, \"Delay\": 500000000}, ";
         measureStep("an update of %,d replicas".formatted(tasks), nodes, update, "{\"Replicated\": {\"Replicas\": %d}}".formatted(tasks));

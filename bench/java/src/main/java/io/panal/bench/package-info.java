@@ -1,4 +1,5 @@
-/// Measures the leader's turns by themselves: `bench/turn.sh` compiles and runs it.
+/// Benchmarks the leader's turns, the passes of the reconciliation loop, in isolation. `bench/turn.sh` compiles
+/// and runs this package.
 ///
-/// **Invariant:** runs core's own code with given time, and no other part of Panal.
+/// **Invariant:** the benchmarks run core's real code with simulated time, and no other part of Panal.
 package io.panal.bench;

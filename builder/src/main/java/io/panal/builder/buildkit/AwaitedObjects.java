@@ -7,18 +7,23 @@ import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Objects by id, for callers that may ask before the object exists: a client opens its connections and sends its
-/// calls at the same time, so [#require] waits a little.
+/// A registry of objects by ID, whose lookups wait for an object that is not registered yet.
+///
+/// A client opens connections and sends calls concurrently, so a call may arrive before the session or build
+/// exists. See [#require].
 final class AwaitedObjects<T> {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
+    /// Limits the finished objects that stay registered for slow clients.
     private static final int RETIRED_MAX = 16;
 
     private final String kindName;
     private final Map<String, T> objectsById = new HashMap<>();
     private final ArrayDeque<String> retired = new ArrayDeque<>();
 
-    /// @param kindName name of the kind of object, for error messages
+    /// Creates an empty registry.
+    ///
+    /// @param kindName the name of the kind of object, for error messages
     AwaitedObjects(String kindName) {
         this.kindName = kindName;
     }
@@ -36,7 +41,8 @@ final class AwaitedObjects<T> {
         objectsById.remove(id);
     }
 
-    /// Like [#remove], but later, so that a slow client still finds the object.
+    /// Schedules an object for removal. Unlike with [#remove], a slow client still finds the object until 16 more
+    /// have been retired.
     synchronized void retire(String id) {
         retired.add(id);
         if (retired.size() > RETIRED_MAX) {
@@ -44,6 +50,8 @@ final class AwaitedObjects<T> {
         }
     }
 
+    /// Returns the object with this ID, waiting up to ten seconds for the registration. Fails with the gRPC status
+    /// `NOT_FOUND` on timeout.
     synchronized T require(String id) throws InterruptedException {
         Deadline deadline = Deadline.after(TIMEOUT);
         T object = objectsById.get(id);

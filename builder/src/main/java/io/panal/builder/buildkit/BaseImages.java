@@ -23,28 +23,35 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/// Provides the base images of one build, of either builder.
+/// Finds or pulls the base images of one build, for both BuildKit and the classic builder.
 ///
-/// A base for another platform is part of the build cache, and never takes a tag from the image that runs here.
+/// A base image for a foreign platform is stored in the build cache, and never replaces the tag of the image that
+/// runs on this host.
 public final class BaseImages implements Build.BaseImageResolver {
     private final LocalImages images;
     private final ImageStore store;
     private final Builds builds;
     private final boolean alwaysPulls;
     private final PullRunner client;
+    /// The cache names of the images that this build has already pulled.
     private final Set<String> pulledImages = ConcurrentHashMap.newKeySet();
 
-    /// Runs a pull with the client's credentials, and shows it.
+    /// Runs image pulls with the build client's credentials, and reports the progress to that client.
     public interface PullRunner {
+        /// Runs `pull` with the client's credentials for the registry of `name`.
         void run(Reference name, Pull pull) throws IOException, InterruptedException;
     }
 
+    /// An image pull that still needs credentials and a progress callback.
     public interface Pull {
+        /// Pulls the image, and blocks until the image is stored.
         void run(RegistryCredentials credentials, Consumer<PullProgress> progress)
                 throws IOException, InterruptedException;
     }
 
-    /// @param alwaysPulls whether to ask the registry even for images that are stored here
+    /// Creates the base image provider for one build.
+    ///
+    /// @param alwaysPulls whether to query the registry even for locally stored images (`--pull`)
     public BaseImages(LocalImages images, Builds builds, boolean alwaysPulls, PullRunner client) {
         this.images = images;
         this.store = images.store();
@@ -97,7 +104,8 @@ public final class BaseImages implements Build.BaseImageResolver {
         return stored.architecture().isEmpty() || platform.canRun(stored);
     }
 
-    /// Chooses among the platforms of an image that was built for several.
+    /// Returns the variant of a multi-platform image that best matches `platform`, or else the first variant.
+    /// Returns a single-platform image unchanged.
     private StoredImage selectPlatform(StoredImage image, Platform platform) throws IOException {
         List<StoredImage> members = store.platformImages(image);
         if (members.size() < 2) {

@@ -4,18 +4,20 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 
-/// Answers gRPC calls with blocking code: each runs on its own thread, which is interrupted when the client
-/// disconnects.
+/// Serves gRPC calls with blocking code. Each call runs on a separate virtual thread, which is interrupted when
+/// the client disconnects.
 final class BlockingCalls {
     private BlockingCalls() {}
 
-    /// Creates the answer.
+    /// Handles a gRPC call that has a single response.
     interface UnaryHandler<T> {
+        /// Computes the response of the call; may block.
         T handle() throws IOException, InterruptedException;
     }
 
-    /// Sends any number of answers.
+    /// Handles a gRPC call that has any number of responses.
     interface StreamingHandler<T> {
+        /// Sends the responses to `client`. The call completes when this method returns.
         void run(ClientStream<T> client) throws IOException, InterruptedException;
     }
 
@@ -23,6 +25,8 @@ final class BlockingCalls {
         serveStreaming(client, responses -> responses.send(handler.handle()));
     }
 
+    /// Runs the handler on a new virtual thread, then completes the call or converts the handler's exception to a
+    /// gRPC status.
     static <T> void serveStreaming(StreamObserver<T> client, StreamingHandler<T> handler) {
         ClientStream<T> responses = new ClientStream<>((ServerCallStreamObserver<T>) client);
         Thread thread = Thread.ofVirtual().name("buildkit-call").unstarted(() -> {
@@ -32,8 +36,8 @@ final class BlockingCalls {
             } catch (IOException | InterruptedException | RuntimeException failed) {
                 client.onError(Failures.toStatus(failed));
             } catch (StackOverflowError | OutOfMemoryError tooMuch) {
-                // Only this call has failed, for example because a Dockerfile is nested without end; its client
-                // must get an answer.
+                // The error affects only this call, for example with an endlessly nested Dockerfile; the client
+                // must still get a response.
                 client.onError(Failures.toStatus(new IllegalStateException(tooMuch)));
             }
         });
@@ -42,7 +46,7 @@ final class BlockingCalls {
         thread.start();
     }
 
-    /// Sends as fast as the client reads.
+    /// The response stream of a gRPC call, with backpressure: sending blocks until the client is ready for more.
     static final class ClientStream<T> {
         private final ServerCallStreamObserver<T> client;
 

@@ -11,18 +11,18 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Optional;
 
-/// A gRPC call in which both sides send any number of messages, with blocking methods.
+/// A bidirectional streaming gRPC call from the engine to the build client, with blocking reads and writes.
 ///
-/// @param <Q> type of the messages that we send
-/// @param <A> type of the messages that the client sends
+/// @param <Q> the type of the messages that the engine sends
+/// @param <A> the type of the messages that the client sends
 final class BlockingStream<Q, A> implements Closeable {
-    /// Number of messages requested in advance: requesting them one by one would take as long as transferring
-    /// them.
+    /// The number of messages requested in advance. Requesting each message separately would take as long as the
+    /// transfer.
     private static final int PREFETCH_MESSAGES = 128;
 
     private final ClientCall<Q, A> call;
     private final ArrayDeque<A> arrived = new ArrayDeque<>();
-    /// Messages that were read since the last request.
+    /// The number of messages read since more were last requested from gRPC.
     private int readSinceRequest;
 
     private Optional<Status> closeStatus = Optional.empty();
@@ -33,9 +33,9 @@ final class BlockingStream<Q, A> implements Closeable {
         call.request(PREFETCH_MESSAGES);
     }
 
-    /// Returns the client's next message; empty after its last one.
+    /// Waits for the client's next message; returns empty at the end of the stream.
     ///
-    /// @throws IOException if the call failed, with the client's message
+    /// @throws IOException if the call failed, with the client's error message
     Optional<A> read() throws IOException, InterruptedException {
         A next;
         synchronized (this) {
@@ -55,8 +55,8 @@ final class BlockingStream<Q, A> implements Closeable {
         return Optional.of(next);
     }
 
-    /// Waits while the client is slow. After the call has ended nothing is sent; [#read] then reports why it
-    /// ended.
+    /// Sends a message, blocking until the client is ready. After the call has ended, the message is dropped, and
+    /// [#read] reports the reason.
     void write(Q message) throws InterruptedException {
         synchronized (this) {
             while (!call.isReady() && closeStatus.isEmpty()) {
@@ -76,7 +76,7 @@ final class BlockingStream<Q, A> implements Closeable {
         }
     }
 
-    /// Ends our side of the call.
+    /// Half-closes the call: the engine sends no more messages, but can still read.
     void finish() {
         call.halfClose();
     }
@@ -87,6 +87,7 @@ final class BlockingStream<Q, A> implements Closeable {
         call.cancel("done", null);
     }
 
+    /// Queues incoming messages, records the final status, and wakes blocked readers and writers.
     private final class CallListener extends ClientCall.Listener<A> {
         @Override
         public void onMessage(A message) {

@@ -18,7 +18,8 @@ import io.panal.containers.store.ImageStore;
 import io.panal.containers.store.StoredImage;
 import java.io.IOException;
 
-/// Answers a client's requests during its build. buildx itself decides what to build, image by image.
+/// Implements BuildKit's gateway service (`LLBBridge`), which a client calls during a build. buildx decides what
+/// to build, and requests each image separately.
 final class BridgeService extends LLBBridgeImplBase {
     private final AwaitedObjects<BuildJob> jobs;
     private final Frontend frontend;
@@ -34,8 +35,9 @@ final class BridgeService extends LLBBridgeImplBase {
         this.worker = worker;
     }
 
-    /// A request's work for the build to which it belongs.
+    /// Handles a gateway request within the build that the request's header identifies.
     private interface JobHandler<T> {
+        /// Computes the response to a request that belongs to `job`.
         T handle(BuildJob job) throws IOException, InterruptedException;
     }
 
@@ -77,7 +79,8 @@ final class BridgeService extends LLBBridgeImplBase {
                         request.getFrontend(), request.getFrontendOptMap(), request.getFrontendInputsMap()));
     }
 
-    /// Everything that the client asked for has been built already.
+    /// Verifies that the referenced result exists. No work remains, because `solve` has already built every
+    /// requested image.
     @Override
     public void evaluate(EvaluateRequest request, StreamObserver<EvaluateResponse> client) {
         respond(client, job -> {

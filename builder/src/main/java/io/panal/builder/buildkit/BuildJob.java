@@ -13,7 +13,8 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// One build as its client sees it: the client requests images, and finally names one of them as the result.
+/// Holds the state of one BuildKit build, in which the client requests images and finally selects an image as the
+/// result.
 final class BuildJob {
     private final String session;
     private final boolean hasHostNetwork;
@@ -22,7 +23,9 @@ final class BuildJob {
     private final BlockingQueue<ReturnRequest> returnRequest = new ArrayBlockingQueue<>(1);
     private volatile Optional<BuildException> refusal = Optional.empty();
 
-    /// @param session        id of the client's session; empty if it has none
+    /// Creates a build without results.
+    ///
+    /// @param session the ID of the client's session; empty if there is no session
     /// @param hasHostNetwork whether commands may use this host's network
     BuildJob(String session, boolean hasHostNetwork) {
         this.session = session;
@@ -33,11 +36,13 @@ final class BuildJob {
         return hasHostNetwork;
     }
 
-    /// Makes the client's further requests fail at once. They would wait for a session that it has given up.
+    /// Makes the client's further requests for this build fail immediately. Otherwise the requests would wait for
+    /// a session that the client has abandoned.
     void refuse(BuildException reason) {
         refusal = Optional.of(reason);
     }
 
+    /// Returns this job, or throws the reason that was passed to [#refuse].
     BuildJob requireAccepted() throws BuildException {
         if (refusal.isPresent()) {
             throw refusal.get();
@@ -53,7 +58,7 @@ final class BuildJob {
         return progress;
     }
 
-    /// @return id by which the client refers to the image
+    /// Registers a built image, and returns the ID by which the client refers to the image.
     String addResult(StoredImage image) {
         String id = UUID.randomUUID().toString();
         results.put(id, image);
@@ -68,15 +73,16 @@ final class BuildJob {
         return image;
     }
 
-    /// Handles the client's final message.
+    /// Passes the client's final `Return` message, which selects the build's result, to [#awaitResult].
     void onReturn(ReturnRequest last) {
         boolean _ = returnRequest.offer(last);
     }
 
-    /// Waits for the client's final message.
+    /// Waits for the client's final `Return` message, and returns the image that the message selects.
     ///
-    /// @return empty if the client wanted no image
-    /// @throws io.grpc.StatusRuntimeException the failure that the client has already received
+    /// @return empty if the client requested no image
+    /// @throws io.grpc.StatusRuntimeException if the message contains a failure, which the client has already
+    ///     received
     Optional<StoredImage> awaitResult() throws IOException, InterruptedException {
         ReturnRequest last = returnRequest.take();
         if (last.hasError()) {

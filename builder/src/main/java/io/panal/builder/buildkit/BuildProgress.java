@@ -17,7 +17,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.UUID;
 
-/// A build's progress for its client. Any number of threads write, one reads.
+/// Buffers a build's progress updates for the client. Any number of threads may write, and a single thread reads.
 final class BuildProgress {
     private static final int PENDING_BYTES_MAX = 1 << 20;
 
@@ -26,9 +26,9 @@ final class BuildProgress {
     private boolean hasReader;
     private boolean ended;
 
-    /// Returns the news since the last call; waits if there are none.
+    /// Returns the progress updates since the last call, blocking until there is an update.
     ///
-    /// @return empty after the end
+    /// @return empty once the stream has ended and is drained
     synchronized Optional<StatusResponse> next() throws InterruptedException {
         hasReader = true;
         while (pendingBytes == 0 && !ended) {
@@ -44,13 +44,15 @@ final class BuildProgress {
         return Optional.of(updates);
     }
 
-    /// Call this when the build has ended or nobody reads any more.
+    /// Ends the progress stream and wakes blocked threads. Call this when the build has ended or the reader has
+    /// disconnected.
     synchronized void end() {
         ended = true;
         notifyAll();
     }
 
-    /// Blocks the build's steps if the client reads slowly. While no client reads, keeps only the latest output.
+    /// Buffers a progress update, blocking the build step while the client reads too slowly. Without a reader, a
+    /// full buffer drops the older log output.
     private synchronized void publish(StatusResponse update) {
         boolean interrupted = false;
         while (hasReader && !ended && pendingBytes > PENDING_BYTES_MAX && !interrupted) {
@@ -70,14 +72,15 @@ final class BuildProgress {
         notifyAll();
     }
 
-    /// Begins a task that the client shows as its own vertex.
+    /// Starts a task, which the client displays as a separate entry (a BuildKit vertex).
     Task begin(String name) {
         Task task = new Task(name);
         task.publishVertex(task.vertex);
         return task;
     }
 
-    /// Warns about an option. Clients show only the warnings of a task that they know.
+    /// Sends a warning about a build option. The warning gets a dummy task, because clients display only warnings
+    /// of a known task.
     void warn(String text) {
         Task task = begin("[internal] check options");
         publish(StatusResponse.newBuilder()
@@ -89,7 +92,7 @@ final class BuildProgress {
         task.complete(false);
     }
 
-    /// Warns about something in the Dockerfile that is allowed but probably a mistake.
+    /// Sends a lint warning about Dockerfile lines that are valid but probably a mistake.
     void warn(String rule, String text, Failures.SourceRange lines) {
         var range = Range.newBuilder()
                 .setStart(Position.newBuilder().setLine(lines.first()))
@@ -119,7 +122,7 @@ final class BuildProgress {
                 .build();
     }
 
-    /// A task that the client shows.
+    /// Reports the state, progress and output of one entry (a BuildKit vertex) in the client's progress display.
     final class Task implements AutoCloseable {
         private final Timestamp startedAt = now();
         private final Vertex vertex;
@@ -141,9 +144,9 @@ final class BuildProgress {
             return vertex.getDigest();
         }
 
-        /// Reports the progress of a part of the task.
+        /// Reports the progress of a part of the task, such as a layer download.
         ///
-        /// @param total zero if unknown
+        /// @param total the expected amount; zero if unknown
         void reportProgress(String part, long current, long total, boolean complete) {
             VertexStatus.Builder status = VertexStatus.newBuilder()
                     .setID(part)
@@ -158,7 +161,9 @@ final class BuildProgress {
             publish(StatusResponse.newBuilder().addStatuses(status).build());
         }
 
-        /// @param stream 1 for standard output, 2 for standard error
+        /// Sends command output to the client as this task's log.
+        ///
+        /// @param stream the stream number: 1 for stdout, 2 for stderr
         void reportOutput(int stream, byte[] bytes) {
             publish(StatusResponse.newBuilder()
                     .addLogs(VertexLog.newBuilder()
@@ -191,12 +196,13 @@ final class BuildProgress {
         }
     }
 
-    /// Work that may fail.
+    /// An operation that appears as a task in the client's progress display.
     interface TaskAction<T> {
+        /// Runs the operation, which may report progress to `task`. An exception marks the task as failed.
         T run(Task task) throws IOException, InterruptedException;
     }
 
-    /// Runs work and shows it as a task.
+    /// Runs an action as a named task in the client's progress display, and marks the task as completed or failed.
     <T> T runAsTask(String name, TaskAction<T> action) throws IOException, InterruptedException {
         try (Task task = begin(name)) {
             try {

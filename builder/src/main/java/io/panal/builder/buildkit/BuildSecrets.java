@@ -19,7 +19,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/// The secrets and ssh agents that a client provides for one build. Closing this removes its sockets.
+/// Provides one build with the client's secrets, and forwards the client's SSH agents through Unix sockets.
+/// Closing this object removes the sockets.
 final class BuildSecrets implements Build.SecretProvider, Closeable {
     private static final Logger LOG = System.getLogger(BuildSecrets.class.getName());
     private static final int CHUNK_BYTES = 1 << 14;
@@ -30,9 +31,12 @@ final class BuildSecrets implements Build.SecretProvider, Closeable {
     private final Map<String, AgentSocket> agents = new HashMap<>();
     private final Budget connectionBudget = new Budget(AGENT_CONNECTIONS_MAX);
 
+    /// A listening Unix socket that forwards connections to an SSH agent of the client.
     private record AgentSocket(Path path, Acceptor socket) {}
 
-    /// @param directory the directory for the agents' sockets
+    /// Creates the secret provider for one build.
+    ///
+    /// @param directory the directory for the SSH agent sockets
     BuildSecrets(BuildSession session, Path directory) {
         this.session = session;
         this.directory = directory;
@@ -64,6 +68,7 @@ final class BuildSecrets implements Build.SecretProvider, Closeable {
         return Optional.of(known.path());
     }
 
+    /// Relays a build command's connection to the client's SSH agent `id`, in both directions.
     private void relay(String id, SocketChannel connection) {
         BlockingStream<BytesMessage, BytesMessage> agent = session.openAgent(id);
         Thread responses = Thread.ofVirtual().name("ssh-agent-answers").start(() -> relayResponses(agent, connection));

@@ -32,12 +32,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 
-/// A client's session: gives a build access to the client's files, credentials, secrets and ssh agent.
+/// Gives a build access to the client's files, credentials, secrets and SSH agent, through gRPC calls to the
+/// client.
 ///
 /// Source of the headers: BuildKit's `session/filesync`, `session/sshforward` and `session/upload`.
 final class BuildSession {
-    /// For an exported directory, the client expects packets on the method that otherwise transfers a file's
-    /// bytes.
+    /// The gRPC method that exports a directory. The client expects file sync packets under the method name that
+    /// otherwise transfers a single file's bytes.
     private static final MethodDescriptor<Packet, Packet> SEND_DIRECTORY = FileSyncGrpc.getDiffCopyMethod().toBuilder()
             .setFullMethodName(FileSendGrpc.getDiffCopyMethod().getFullMethodName())
             .build();
@@ -45,18 +46,21 @@ final class BuildSession {
     private final Channel client;
     private final String sharedKey;
 
-    /// @param sharedKey equal for all sessions that send the same directory; may be empty
+    /// Creates a session on a gRPC channel to the client.
+    ///
+    /// @param sharedKey a key that is equal for all sessions that send the same directory; may be empty
     BuildSession(Channel client, String sharedKey) {
         this.client = client;
         this.sharedKey = sharedKey;
     }
 
-    /// Stands for a client without a session, which has no files, credentials or secrets to give.
+    /// Returns a placeholder for a client without a session, which provides no files, credentials or secrets.
     static BuildSession none() {
         return new BuildSession(new NoSessionChannel(), "");
     }
 
-    /// Returns the channel with additional headers, each with any number of values.
+    /// Returns a channel to the client that adds these multi-valued headers to each call. Non-ASCII values are
+    /// URL-encoded.
     private Channel withHeaders(Map<String, List<String>> headers) {
         Metadata metadata = new Metadata();
         headers.forEach((name, values) -> {
@@ -72,14 +76,15 @@ final class BuildSession {
         return ClientInterceptors.intercept(client, MetadataUtils.newAttachHeadersInterceptor(metadata));
     }
 
-    /// Selects files of a directory.
+    /// Selects the files to fetch from a directory of the client.
     ///
-    /// @param directory its name
-    /// @param only      these paths and the targets of their links; empty for all
-    /// @param without   patterns of a `.dockerignore`
+    /// @param directory the client's name for the directory
+    /// @param only the paths to fetch, together with symlink targets; empty for all files
+    /// @param without the `.dockerignore` patterns to exclude
     record FileSelection(String directory, List<String> only, List<String> without) {}
 
-    /// Copies a directory of the client into an archive; transfers only changes since the former context.
+    /// Copies a directory of the client into the context's archive, transferring only the changes since the
+    /// previous context.
     void fetchContext(FileSelection requested, ContextStore.Context context, ContextStore store, LongConsumer progress)
             throws IOException, InterruptedException {
         String key = sharedKey + "\n" + requested.directory();
@@ -96,9 +101,9 @@ final class BuildSession {
         }
     }
 
-    /// Copies files of the client into an archive.
+    /// Copies files of the client into a tar archive.
     ///
-    /// @param progress receives the number of bytes that have arrived
+    /// @param progress a callback for the number of bytes received so far
     void fetchFiles(FileSelection requested, Path archive, LongConsumer progress) throws IOException, InterruptedException {
         try (ContextChanges changes = ContextChanges.none()) {
             fetchFiles(requested, archive, changes, progress);
@@ -120,7 +125,7 @@ final class BuildSession {
         }
     }
 
-    /// Copies the client's data at a path of its session URL, such as the input of `docker build -`.
+    /// Copies the data that the client offers at a path of the session URL, such as the stdin of `docker build -`.
     void fetchUpload(String path, OutputStream to) throws IOException, InterruptedException {
         Channel channel = withHeaders(Map.of("urlpath", List.of(path)));
         try (var call = new BlockingStream<>(channel, UploadGrpc.getPullMethod())) {
@@ -143,12 +148,15 @@ final class BuildSession {
         return Map.of("buildkit-attachable-exporter-id", List.of(String.valueOf(number)));
     }
 
-    /// Writes bytes.
+    /// Produces the content of a file that is exported to the client.
     interface ContentWriter {
+        /// Writes the whole content of the file to `out`.
         void writeTo(OutputStream out) throws IOException;
     }
 
-    /// Sends a file to the client.
+    /// Streams a single exported file to the client.
+    ///
+    /// @param output the index of the exporter in the client's request
     void send(int output, ContentWriter file) throws IOException, InterruptedException {
         try (var call = new BlockingStream<>(withHeaders(exporterHeaders(output)), FileSendGrpc.getDiffCopyMethod())) {
             try (OutputStream out = new BufferedOutputStream(new ClientFileOutput(call), ClientFileOutput.CHUNK_BYTES)) {
@@ -161,7 +169,8 @@ final class BuildSession {
         }
     }
 
-    /// Returns the client's credentials for the registry of this name.
+    /// Fetches the client's credentials for the image's registry. Returns anonymous credentials if the client has
+    /// none.
     RegistryCredentials credentials(Reference name) throws IOException {
         try {
             CredentialsResponse ofClient = AuthGrpc.newBlockingStub(client)
@@ -182,13 +191,14 @@ final class BuildSession {
         }
     }
 
-    /// Clients report missing data in different ways.
+    /// Returns whether a failed call means that the client lacks the requested data. Clients report that as
+    /// `UNIMPLEMENTED` or `NOT_FOUND`.
     private static boolean isAbsent(StatusRuntimeException refused) {
         return refused.getStatus().getCode() == Status.Code.UNIMPLEMENTED
                 || refused.getStatus().getCode() == Status.Code.NOT_FOUND;
     }
 
-    /// `docker build --secret`.
+    /// Fetches the value of a `docker build --secret` from the client; empty if the ID is unknown.
     Optional<byte[]> secret(String id) throws IOException {
         try {
             ByteString secret = SecretsGrpc.newBlockingStub(client)
@@ -203,7 +213,7 @@ final class BuildSession {
         }
     }
 
-    /// Whether the client provides an ssh agent with this id: `docker build --ssh`.
+    /// Returns whether the client provides an SSH agent with this ID (`docker build --ssh`).
     boolean hasAgent(String id) throws IOException {
         try {
             var _ = SSHGrpc.newBlockingStub(client)

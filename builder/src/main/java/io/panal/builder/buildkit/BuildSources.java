@@ -16,10 +16,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Fetches a build's input from its client: Dockerfile, `.dockerignore` and contexts.
+/// Fetches a build's input from the client: the Dockerfile, `.dockerignore` and the contexts.
 final class BuildSources {
     private static final String DOCKERIGNORE = ".dockerignore";
-    /// URL that stands for the client's input, as in `docker build -`. Source: buildx's `build/opt.go`.
+    /// The URL prefix of a context that the client streams from stdin, as in `docker build -`. Source: buildx's
+    /// `build/opt.go`.
     private static final String UPLOAD_URL_PREFIX = "http://buildkit-session";
 
     private static final String LOCAL_PREFIX = "local:";
@@ -32,13 +33,17 @@ final class BuildSources {
     private final FrontendOptions options;
     private final Build.SecretProvider secrets;
 
-    /// Finds a session by its id.
+    /// Looks up client sessions by ID.
     interface Sessions {
+        /// Returns the session with this ID, waiting for the client to connect. An empty ID selects the
+        /// build's own session.
         BuildSession find(String id) throws InterruptedException;
     }
 
-    /// @param sessions  finds sessions; an empty id means the build's own
-    /// @param directory the directory for archives
+    /// Creates the input fetcher for one build.
+    ///
+    /// @param sessions the session lookup; an empty ID means the build's own session
+    /// @param directory the directory for temporary archives
     BuildSources(
             Sessions sessions, BuildProgress progress, Path directory, FrontendOptions options, Build.SecretProvider secrets) {
         this.sessions = sessions;
@@ -48,10 +53,10 @@ final class BuildSources {
         this.secrets = secrets;
     }
 
-    /// Fetches the Dockerfile and the context.
+    /// Fetches the main build context and returns the Dockerfile.
     ///
-    /// @param body    the context, if it came with the request
-    /// @param context receives the context's files
+    /// @param body the context, if sent as the request body
+    /// @param context the destination for the context's files
     BuildSteps.Source fetch(Optional<Path> body, ContextStore.Context context, ContextStore store)
             throws IOException, InterruptedException {
         String remote = options.text("context");
@@ -89,7 +94,7 @@ final class BuildSources {
         return new BuildSteps.Source(options.dockerfileName(), text);
     }
 
-    /// Returns the session that has a directory: several builds of one client may share a session.
+    /// Returns the session that provides the named directory. Several builds of one client may share a session.
     private BuildSession sessionForDirectory(String name) throws InterruptedException {
         String id = options.text("local-sessionid:" + name);
         // The part before the colon only distinguishes builds.
@@ -165,9 +170,10 @@ final class BuildSources {
         }
     }
 
-    /// Returns the patterns of files to leave out of a directory.
+    /// Returns the patterns of files to exclude from the named directory.
     ///
-    /// @param definition files beside the Dockerfile, which may include its own `.dockerignore`
+    /// @param definition the files fetched with the Dockerfile; a Dockerfile-specific `.dockerignore` there takes
+    ///     precedence
     private List<String> fetchIgnorePatterns(String name, SmallFiles definition) throws IOException, InterruptedException {
         Optional<String> special = definition.text(options.dockerfileName() + DOCKERIGNORE);
         return special.isPresent() ? IgnoreFile.patterns(special.get()) : fetchIgnorePatterns(name);
@@ -181,9 +187,9 @@ final class BuildSources {
         return ignoreFile.text(DOCKERIGNORE).map(IgnoreFile::patterns).orElse(List.of());
     }
 
-    /// `--build-context`.
+    /// Resolves each `--build-context` to an image or a fetched archive, keyed by context name.
     ///
-    /// @param inputs results of the client's other builds, by name
+    /// @param inputs the results of the client's other builds, by name
     Map<String, Build.Context> fetchNamedContexts(Map<String, Definition> inputs) throws IOException, InterruptedException {
         Map<String, Build.Context> contexts = new TreeMap<>();
         for (Map.Entry<String, String> named : options.group("context:").entrySet()) {

@@ -11,7 +11,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 
-/// Shows the steps of a Dockerfile to the client, each as its own vertex.
+/// Reports the steps of a Dockerfile to a BuildKit client, each as a separate entry (vertex) of the progress
+/// display.
 final class BuildSteps implements Build.ProgressListener {
     private static final Pattern FROM_LINE = Pattern.compile("(?im)^[ \\t]*FROM[ \\t]");
 
@@ -19,13 +20,18 @@ final class BuildSteps implements Build.ProgressListener {
     private final Source dockerfile;
     private final String platform;
     private final Set<VisibleStep> runningSteps = ConcurrentHashMap.newKeySet();
-    /// Only the first failure is shown: others follow from it.
+    /// Records whether a step has failed. Only the first failure is displayed, because later failures are
+    /// consequences.
     private final AtomicBoolean failed = new AtomicBoolean();
 
-    /// @param name the Dockerfile's name as the client shows it
+    /// A Dockerfile's name and content.
+    ///
+    /// @param name the name that the client displays
     record Source(String name, String text) {}
 
-    /// @param platform shown with each step; empty if the build has only one
+    /// Creates the step reporter for one platform of a build.
+    ///
+    /// @param platform the platform to display with each step; empty for a single-platform build
     BuildSteps(BuildProgress progress, Source dockerfile, String platform) {
         this.platform = platform.isEmpty() ? "" : platform + " ";
         this.progress = progress;
@@ -42,7 +48,8 @@ final class BuildSteps implements Build.ProgressListener {
         progress.warn(rule, text, new Failures.SourceRange(dockerfile.name(), dockerfile.text(), line, line));
     }
 
-    /// Adds the failed lines of the Dockerfile to a failure.
+    /// Marks all running steps as failed, and returns the failure as a gRPC status with the failed Dockerfile
+    /// lines, if known.
     RuntimeException failWithLocation(IOException failure) {
         String message = String.valueOf(failure.getMessage());
         List.copyOf(runningSteps).forEach(step -> step.onFailed(message));
@@ -53,7 +60,8 @@ final class BuildSteps implements Build.ProgressListener {
                 : Failures.toStatus(failure);
     }
 
-    /// Like BuildKit, omits the stage's name if there is only one stage without a name.
+    /// Formats a step's title, such as `[build 2/5] RUN make`. Like BuildKit, omits the stage if the Dockerfile
+    /// has a single unnamed stage.
     private String formatTitle(Build.Heading heading) {
         boolean isOnly = heading.stage().equals("stage-0")
                 && FROM_LINE.matcher(dockerfile.text()).results().count() == 1;
@@ -66,7 +74,7 @@ final class BuildSteps implements Build.ProgressListener {
                         heading.text());
     }
 
-    /// A step that creates no files, such as `ENV`; it takes no time and is not shown.
+    /// Discards the progress of a step that creates no files and takes no time, such as `ENV`.
     private final class HiddenStep implements Build.Step {
         @Override
         public OutputReceiver output() {
@@ -89,6 +97,7 @@ final class BuildSteps implements Build.ProgressListener {
         }
     }
 
+    /// Reports a step that changes files as a task in the client's progress display.
     private final class VisibleStep implements Build.Step {
         private final BuildProgress.Task task;
 

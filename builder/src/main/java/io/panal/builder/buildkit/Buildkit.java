@@ -17,9 +17,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/// BuildKit's protocol on the engine's socket: upgrades `POST /grpc` and `POST /session` to HTTP/2 without TLS.
+/// Serves BuildKit's protocol on the engine's socket, by upgrading `POST /grpc` and `POST /session` to HTTP/2
+/// without TLS.
 ///
-/// The transport is created for the first client, because many hosts never build.
+/// The transport is created lazily for the first client, because many hosts never build.
 public final class Buildkit implements Closeable {
     private static final String HTTP_2 = "h2c";
     private static final String MEDIA_TYPE = "application/vnd.docker.raw-stream";
@@ -31,13 +32,14 @@ public final class Buildkit implements Closeable {
     private final List<BindableService> services;
     private Optional<GrpcTransport> transport = Optional.empty();
 
-    /// This engine, as clients see it.
+    /// The identity that this engine reports to build clients, and the location of cached contexts.
     ///
-    /// @param id        the engine's id
-    /// @param version   version of this program
-    /// @param directory the directory for build contexts; contains nothing else
+    /// @param id the engine's ID
+    /// @param version the version of Panal
+    /// @param directory a directory that contains only build contexts
     public record EngineInfo(String id, String version, Path directory) {}
 
+    /// Creates the gRPC services and the build cache, and deletes the contexts that a previous daemon left.
     public Buildkit(Containers containers, LocalImages images, Builds builds, EngineInfo engine) {
         AwaitedObjects<BuildJob> jobs = new AwaitedObjects<>("build");
         Worker worker = new Worker(engine.id(), engine.version(), builds);
@@ -59,23 +61,25 @@ public final class Buildkit implements Closeable {
         return transport.get();
     }
 
-    /// `POST /build?version=2`.
+    /// Handles `POST /build?version=2`: runs a BuildKit build and streams the progress as JSON lines.
     ///
-    /// @param body the request's body, in a file
+    /// @param body the file that holds the request body
     public void build(Call call, Path body) throws IOException {
         legacyBuilds.build(call, body);
     }
 
+    /// Returns the build cache, for listing and pruning.
     public StepCache cache() {
         return cache;
     }
 
-    /// `POST /build/cancel`.
+    /// Handles `POST /build/cancel`: interrupts the build with the ID in the query, if running.
     public void cancel(Call call) throws IOException {
         legacyBuilds.cancel(call);
     }
 
-    /// `POST /grpc`: the client sends requests.
+    /// Handles `POST /grpc`: upgrades the connection, and serves the client's gRPC calls until the connection
+    /// closes.
     public void serveGrpc(Call call) throws IOException {
         GrpcTransport open = transport();
         try (Duplex client = upgrade(call.exchange())) {
@@ -83,9 +87,10 @@ public final class Buildkit implements Closeable {
         }
     }
 
-    /// Answers clients that speak HTTP/2 from the first byte.
+    /// Serves gRPC to clients that use HTTP/2 from the first byte, without an upgrade.
     ///
-    /// The beginning of their protocol looks like a request. Source: RFC 9113, section 3.4.
+    /// The HTTP/2 connection preface looks like an HTTP/1.1 request, so the consumed part is replayed. Source: RFC
+    /// 9113, section 3.4.
     public void servePriorKnowledge(Call call) throws IOException {
         GrpcTransport open = transport();
         InputStream begin = new ByteArrayInputStream("PRI * HTTP/2.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
@@ -94,7 +99,8 @@ public final class Buildkit implements Closeable {
         }
     }
 
-    /// `POST /session`: the engine sends requests to the client.
+    /// Handles `POST /session`: upgrades the connection to a session, over which the engine sends gRPC calls to
+    /// the client. Blocks until the connection closes.
     public void serveSession(Call call) throws IOException {
         String id = call.exchange()
                 .header("X-Docker-Expose-Session-Uuid")

@@ -7,21 +7,21 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 
-/// The headers of a client's call.
+/// The gRPC headers that associate a client's call with a build or a session.
 ///
-/// @param build   id of the build that the call belongs to; may be empty
-/// @param session id of the session, if the call opens one
-/// @param key     see [BuildSession]
+/// @param build the ID of the call's build; may be empty
+/// @param session the ID of the session that the call opens, if any
+/// @param key the session's shared key, see [BuildSession]
 record CallHeaders(String build, String session, String key) {
     private static final Context.Key<CallHeaders> CURRENT =
             Context.keyWithDefault("headers", new CallHeaders("", "", ""));
 
-    /// The headers of the call that this thread has begun to answer.
+    /// Returns the headers of the gRPC call that the current thread is dispatching.
     static CallHeaders current() {
         return CURRENT.get();
     }
 
-    /// Stores the headers for [#current].
+    /// Stores the headers of each incoming call in the gRPC context, for [#current].
     static final class Interceptor implements ServerInterceptor {
         @Override
         public <Q, A> ServerCall.Listener<Q> interceptCall(

@@ -17,18 +17,19 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
-/// Copies bytes between a client's upgraded connection and a channel inside this process, at whose other end gRPC
-/// speaks HTTP/2. Serves one channel.
+/// Copies bytes between a client's upgraded connection and a single in-process Netty channel, on which gRPC runs
+/// HTTP/2.
 ///
-/// HTTP/2's flow control limits what waits here: its sender stops until the receiver has read.
+/// HTTP/2 flow control bounds the buffered data: a sender pauses until the receiver has read.
 final class ChannelPump extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = System.getLogger(ChannelPump.class.getName());
     private static final int CHUNK_BYTES = 1 << 16;
-    /// Waiting for each write to complete would cost more than the write.
+    /// Limits the bytes written to the channel before waiting for completion. Waiting after every write would cost
+    /// more than the write.
     private static final int UNCONFIRMED_BYTES_MAX = 1 << 20;
 
     private final BlockingQueue<Channel> connected = new ArrayBlockingQueue<>(1);
-    /// An empty element marks the end.
+    /// The buffers waiting to be sent to the client. An empty element marks the end of the stream.
     private final BlockingQueue<Optional<ByteBuf>> outbound = new LinkedBlockingQueue<>();
 
     @Override
@@ -46,7 +47,7 @@ final class ChannelPump extends ChannelInboundHandlerAdapter {
         outbound.add(Optional.empty());
     }
 
-    /// Returns when one side has ended; both are closed then.
+    /// Copies bytes in both directions until either side ends. Both sides are then closed.
     void run(Duplex client) throws IOException {
         try {
             Channel inside = connected.take();

@@ -6,7 +6,7 @@ import io.panal.kernel.system.BlockOutput;
 import io.panal.kernel.system.Interrupts;
 import java.io.IOException;
 
-/// Sends a file's bytes to the client in pieces.
+/// An output stream that sends an exported file to the build client in gRPC messages of at most 64 KiB.
 final class ClientFileOutput extends BlockOutput {
     static final int CHUNK_BYTES = 1 << 16;
 

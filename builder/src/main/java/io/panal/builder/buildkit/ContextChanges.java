@@ -12,18 +12,21 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.util.Optional;
 
-/// Compares a directory's files with the former context of the same directory, which has the entries of the
-/// unchanged ones.
+/// Compares a directory's files with the previous build context of that directory, so that unchanged files are
+/// copied from the previous archive.
 ///
-/// Both lists are sorted by path, so neither is held in memory.
+/// Both file lists are sorted by path, so neither is held in memory.
 final class ContextChanges implements Closeable {
     private final Optional<PreviousContext> previous;
     private final Optional<DataOutputStream> newFileList;
 
+    /// A cursor over the sorted file list of the previous build context, with each file's byte range in the
+    /// archive.
     private static final class PreviousContext implements Closeable {
         private final DataInputStream list;
         private final FileChannel archive;
-        /// Its first file that has not been compared; the path is empty after the last file.
+        /// The first file of the previous context that has not been compared yet. The path is empty after the
+        /// last file.
         private Stat next = Stat.getDefaultInstance();
         private long start;
         private long end;
@@ -43,7 +46,8 @@ final class ContextChanges implements Closeable {
             }
         }
 
-        /// Whether the next file is this one, unchanged.
+        /// Advances the cursor to the file's path, and returns whether the previous context has the file with
+        /// identical metadata.
         boolean advanceAndMatch(Stat file) throws IOException {
             while (!next.getPath().isEmpty() && isBefore(next.getPath(), file.getPath())) {
                 advance();
@@ -64,12 +68,14 @@ final class ContextChanges implements Closeable {
         this.newFileList = list;
     }
 
-    /// For a directory that has no former context and is not kept.
+    /// Returns a comparison that treats all files as new and records nothing, for a directory that is not cached.
     static ContextChanges none() {
         return new ContextChanges(Optional.empty(), Optional.empty());
     }
 
-    /// @param before the former context, if there is one
+    /// Opens a comparison with the previous context, which also writes the file list of the new context.
+    ///
+    /// @param before the previous context, if any
     static ContextChanges between(Optional<ContextStore.Context> before, ContextStore.Context now) throws IOException {
         Optional<PreviousContext> previous =
                 before.isPresent() ? Optional.of(new PreviousContext(before.get())) : Optional.empty();
@@ -78,7 +84,8 @@ final class ContextChanges implements Closeable {
                 Optional.of(new DataOutputStream(new BufferedOutputStream(Files.newOutputStream(now.fileList())))));
     }
 
-    /// Compares paths by directory: a slash comes before every other character.
+    /// Returns whether the first path sorts before the second in directory order, where a slash precedes every
+    /// other character.
     static boolean isBefore(ByteString one, ByteString other) {
         int most = Math.min(one.size(), other.size());
         for (int i = 0; i < most; i++) {
@@ -93,7 +100,8 @@ final class ContextChanges implements Closeable {
         return letter == '/' ? 0 : letter & 0xff;
     }
 
-    /// The file's entry in the former context, if it has not changed.
+    /// Returns the byte range of the file's entry in the previous archive; empty if the file is new or has
+    /// changed.
     Optional<RandomAccessArchive.Range> findUnchanged(Stat file) throws IOException {
         return previous.isPresent() && previous.get().advanceAndMatch(file)
                 ? Optional.of(
@@ -101,7 +109,7 @@ final class ContextChanges implements Closeable {
                 : Optional.empty();
     }
 
-    /// Records where the new archive has a file's entry, for the next build.
+    /// Records the byte range of a file's entry in the new archive, for reuse by the next build.
     void record(Stat file, long start, long end) throws IOException {
         if (newFileList.isPresent()) {
             file.writeDelimitedTo(newFileList.get());

@@ -13,21 +13,21 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
-/// Keeps the last build contexts, so that the next build of the same directory transfers only its changes.
+/// Caches recent build contexts, so that the next build of the same directory transfers only changes.
 ///
-/// They are deleted when the next daemon starts and when the disk is nearly full.
+/// The contexts are deleted when the daemon restarts and when the disk is nearly full.
 final class ContextStore {
     private static final System.Logger LOG = System.getLogger(ContextStore.class.getName());
     private static final int CONTEXTS_MAX = 8;
-    /// Contexts are kept only if at least this much of the disk is free.
+    /// The percentage of the disk that must be free for contexts to be cached.
     private static final int FREE_PERCENT_MIN = 15;
 
     private final Path directory;
     private final LinkedHashMap<String, Context> latestByKey = new LinkedHashMap<>();
 
-    /// Deletes the contexts of an earlier daemon.
+    /// Creates an empty store, deleting the contexts that a previous daemon left.
     ///
-    /// @param directory the directory for these files alone
+    /// @param directory a directory that contains only contexts
     ContextStore(Path directory) {
         this.directory = directory;
         try {
@@ -37,7 +37,8 @@ final class ContextStore {
         }
     }
 
-    /// The files of a context; deleted after every user has closed it and a newer one has replaced it.
+    /// The reference-counted archive and file list of a build context. Both files are deleted once the context is
+    /// closed by all users and is not cached.
     final class Context implements Closeable {
         private final Path archive;
         private final Path fileList;
@@ -78,20 +79,21 @@ final class ContextStore {
         }
     }
 
-    /// Creates an empty context.
+    /// Creates an empty build context, which the caller must close.
     Context begin() throws IOException {
         Files.createDirectories(directory);
         return new Context(UUID.randomUUID().toString());
     }
 
-    /// Returns the former context of a directory; the caller closes it.
+    /// Returns the cached context of the directory with this key, if any. The caller must close the context.
     synchronized Optional<Context> acquirePrevious(String key) {
         Optional<Context> last = Optional.ofNullable(latestByKey.get(key));
         last.ifPresent(context -> context.referenceCount++);
         return last;
     }
 
-    /// Keeps a complete context in place of the former one.
+    /// Caches a complete context, replacing the previous context with this key. Evicts the oldest contexts above
+    /// the limit, or all if the disk is nearly full.
     synchronized void cache(String key, Context context) throws IOException {
         Context before = latestByKey.remove(key);
         context.isLatest = true;
@@ -106,7 +108,7 @@ final class ContextStore {
         }
     }
 
-    /// @return size of the deleted files in bytes
+    /// Evicts all cached contexts, and returns the total size of the evicted archives in bytes.
     synchronized long clear() throws IOException {
         long bytes = sizeBytes();
         List<Context> all = new ArrayList<>(latestByKey.values());
@@ -117,7 +119,7 @@ final class ContextStore {
         return bytes;
     }
 
-    /// Free space of the disk that holds the contexts and the images.
+    /// Returns the free space of the disk that holds the contexts and the images.
     long freeBytes() throws IOException {
         return Files.getFileStore(Files.createDirectories(directory)).getUsableSpace();
     }

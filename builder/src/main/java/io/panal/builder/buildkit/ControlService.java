@@ -29,7 +29,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Answers requests for builds, their progress and their cache.
+/// Implements BuildKit's `Control` gRPC service: starts builds, streams progress, and lists and prunes the build
+/// cache.
 final class ControlService extends ControlImplBase {
     private static final String HOST_NETWORK = "network.host";
 
@@ -41,12 +42,13 @@ final class ControlService extends ControlImplBase {
     private final Worker worker;
     private final SessionOpener sessionOpener;
 
-    /// Makes a client's session available until its connection ends.
+    /// Turns a client's connection into a session that builds can use.
     interface SessionOpener {
+        /// Registers the session that the headers identify, and blocks until the connection ends.
         void runSession(CallHeaders headers, Duplex client) throws IOException;
     }
 
-    /// What the builds need.
+    /// The components with which [ControlService] runs builds.
     record Parts(
             AwaitedObjects<BuildJob> jobs, AwaitedObjects<BuildSession> sessions, Frontend frontend, Exports exports) {}
 
@@ -126,7 +128,8 @@ final class ControlService extends ControlImplBase {
         return Tunnel.open(client, connection -> sessionOpener.runSession(headers, connection));
     }
 
-    /// Old clients, which can name only one exporter, use other fields.
+    /// Returns the request's exporters, falling back to the deprecated fields of old clients, which can name only
+    /// a single exporter.
     private static List<Exporter> exporters(SolveRequest request) {
         if (request.getExportersCount() > 0 || request.getExporterDeprecated().isEmpty()) {
             return request.getExportersList();
@@ -190,7 +193,8 @@ final class ControlService extends ControlImplBase {
         });
     }
 
-    /// Clients without a filter send an empty one.
+    /// Rejects build cache filters, which are not supported. Accepts the empty string, which clients send when no
+    /// filter is set.
     private static void requireNoFilter(List<String> filters) throws BuildException {
         for (String filter : filters) {
             if (!filter.isEmpty()) {

@@ -40,11 +40,12 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// Exports a finished image: `docker build --tag`, `--push` and `--output`.
 final class Exports {
-    /// Options that are read in this class, or that need no effect here. Compose adds `load`.
+    /// Matches the exporter options that this class reads or can safely ignore. Compose adds `load`.
     private static final Pattern KNOWN_OPTIONS = Pattern.compile(
             "name|push|context|dest|load|store|unpack|tar|platform-split|prefer-image-digest|dangling-name-prefix"
                     + "|name-canonical|oci-artifact|attestation-inline|buildinfo.*");
-    /// Options, with their values, that change Docker's images. Source: BuildKit's `exporter/containerimage`.
+    /// Matches the `name=value` exporter options that would change the image in Docker, and that Panal rejects.
+    /// Source: BuildKit's `exporter/containerimage`.
     private static final Pattern UNSUPPORTED_OPTIONS = Pattern.compile(
             "(?s)(push-by-digest|registry\\.insecure|rewrite-timestamp|prefer-nondist-layers)=(?!false$).*"
                     + "|tar=false");
@@ -59,7 +60,7 @@ final class Exports {
         this.builds = builds;
     }
 
-    /// Checks the exporters before the build begins, and warns about options that Docker ignores too.
+    /// Validates the exporters before the build begins, and warns about options that Docker ignores too.
     static void validate(List<Exporter> exporters, BuildProgress progress) throws BuildException {
         for (Exporter exporter : exporters) {
             String type = exporter.getType();
@@ -99,7 +100,8 @@ final class Exports {
         return Set.of("docker", "oci").contains(exporter.getType());
     }
 
-    /// @return facts about the image for the client
+    /// Runs all exporters on a built image, and returns the metadata for the client's response, such as digests
+    /// and names.
     Map<String, String> run(BuildProgress progress, BuildSession session, StoredImage image, List<Exporter> exporters)
             throws IOException, InterruptedException {
         Map<String, String> metadata = new TreeMap<>();
@@ -117,18 +119,19 @@ final class Exports {
         return metadata;
     }
 
-    /// An output that is an image.
+    /// An exporter that produces an image rather than plain files, with the requested compression and annotations.
     ///
-    /// @param number its place among all outputs, by which the client knows it
+    /// @param number the exporter's index in the client's request
     private record ImageOutput(int number, Exporter exporter, ImageForm form) {
-        /// An image for one platform gets an index only to carry annotations. In Docker it has one for its
-        /// provenance.
+        /// Returns whether a single-platform image needs an OCI index to hold annotations. In Docker, the
+        /// image already has an index for provenance.
         boolean needsIndex() {
             return !isArchive(exporter) && form.annotations().stream().anyMatch(annotation -> annotation.place() != AnnotationTarget.MANIFEST);
         }
     }
 
-    /// An image in the usual form is compressed only if it is pushed.
+    /// Converts an image to the requested compression and annotations, exports the result, and returns the
+    /// metadata for the client. An image in the default form is compressed only when pushed.
     private Map<String, String> exportImage(BuildProgress progress, BuildSession session, StoredImage built, ImageOutput output)
             throws IOException, InterruptedException {
         boolean isMulti = Frontend.isMultiPlatform(built);
@@ -161,7 +164,8 @@ final class Exports {
         return BuildPlatform.normalize(images.store().platform(image));
     }
 
-    /// Docker ignores an annotation for another platform if it builds only one.
+    /// Rejects annotations for platforms that were not built. A single-platform build only warns, because Docker
+    /// ignores such an annotation there.
     private static void requirePlatforms(ImageForm form, Set<Platform> built, BuildProgress progress)
             throws BuildException {
         for (ImageForm.Annotation annotation : form.annotations()) {
@@ -175,6 +179,8 @@ final class Exports {
         }
     }
 
+    /// Sends the image to the client as an archive, or tags and optionally pushes the image. Returns the metadata
+    /// for the client.
     private Map<String, String> publish(BuildProgress progress, BuildSession session, StoredImage image, ImageOutput output)
             throws IOException, InterruptedException {
         Exporter exporter = output.exporter();
@@ -230,10 +236,12 @@ final class Exports {
         });
     }
 
-    /// @param isDefaultForm whether layers without a compression get the usual one
+    /// An image and the names to push the image under.
+    ///
+    /// @param isDefaultForm whether uncompressed layers get the default compression
     private record Push(StoredImage image, List<Reference> names, boolean isDefaultForm) {}
 
-    /// @return the image's descriptor in the registry
+    /// Pushes an image under each name, and returns the image's descriptor in the registry.
     private Descriptor push(BuildProgress progress, BuildSession session, Push push)
             throws IOException, InterruptedException {
         if (push.names().isEmpty()) {
@@ -254,7 +262,7 @@ final class Exports {
         return pushed;
     }
 
-    /// An image whose files go into a directory of the output.
+    /// A directory of a `local` or `tar` output, and the image whose files are exported there.
     private record OutputDirectory(String directory, StoredImage image) {}
 
     private List<OutputDirectory> outputDirectories(StoredImage image, Exporter exporter) throws IOException {
@@ -298,10 +306,11 @@ final class Exports {
         }
     }
 
-    /// Source of the names: BuildKit's `exporter/containerimage/exptypes`.
+    /// Returns the image's digests and descriptor for the exporter response. Source of the keys: BuildKit's
+    /// `exporter/containerimage/exptypes`.
     ///
-    /// An image that was not pushed is identified by its id, because compose compares that with the output of
-    /// `docker inspect`.
+    /// An image that was not pushed reports the image ID as digest, because compose compares that value with the
+    /// output of `docker inspect`.
     ///
     /// @param pushed the image's descriptor in a registry
     /// @param annotations the annotations of the descriptor

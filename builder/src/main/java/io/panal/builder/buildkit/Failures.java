@@ -15,27 +15,28 @@ import java.util.Base64;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Converts failures to the form that BuildKit's clients read.
+/// Converts between exceptions and the gRPC statuses that BuildKit's clients use.
 final class Failures {
     private static final Logger LOG = System.getLogger(Failures.class.getName());
-    /// Type of the detail whose lines the client prints. Source: BuildKit's `solver/errdefs`.
+    /// The type URL of the error detail from which the client prints the failed Dockerfile lines. Source:
+    /// BuildKit's `solver/errdefs`.
     private static final String SOURCE_TYPE_URL = "github.com/moby/buildkit/errdefs.Source+json";
 
     private Failures() {}
 
-    /// Lines of a file, counted from one.
+    /// An inclusive, 1-based range of lines in a Dockerfile, with the file's name and full text.
     record SourceRange(String file, String text, int first, int last) {
         SourceRange {
             text = Printable.withoutLogins(text);
         }
     }
 
-    /// A message as a client may print it.
+    /// Returns a message that is safe for a client to print, without URL credentials or control characters.
     static String sanitize(String message) {
         return Printable.lines(Printable.withoutLogins(message));
     }
 
-    /// A failure at these lines of the user's Dockerfile.
+    /// Returns a gRPC error that makes the client print these Dockerfile lines with the message.
     static StatusRuntimeException statusAt(SourceRange lines, String message) {
         ObjectNode source = JsonMapper.shared().createObjectNode();
         source.putObject("info")
@@ -54,7 +55,8 @@ final class Failures {
                 .build());
     }
 
-    /// Converts a failure to the status that ends a call.
+    /// Converts an exception to the gRPC status that ends a call. Unexpected exceptions are logged and become
+    /// `INTERNAL`.
     static RuntimeException toStatus(Exception failure) {
         return switch (failure) {
             case StatusRuntimeException known -> known;
@@ -78,7 +80,7 @@ final class Failures {
         return Status.CANCELLED.withDescription("context canceled").asRuntimeException();
     }
 
-    /// Converts a failed call to the client.
+    /// Wraps the failure of a gRPC call to the client, keeping the client's error message.
     static IOException toIoException(StatusRuntimeException failure) {
         return new IOException(failure.getStatus().getDescription(), failure);
     }

@@ -18,7 +18,7 @@ final class FileModes {
 
     private FileModes() {}
 
-    /// Empty for a socket.
+    /// Returns the tar entry type for a file that the client lists; empty for a socket.
     static Optional<TarEntry.Kind> kind(Stat stat) {
         int mode = stat.getMode();
         if (isSet(mode, DIRECTORY)) {
@@ -43,7 +43,7 @@ final class FileModes {
         return (mode & bit) != 0;
     }
 
-    /// The lower twelve bits of a Unix mode.
+    /// Converts a Go file mode to the lower twelve bits of a Unix mode: permissions, setuid, setgid and sticky.
     static int permissions(int mode) {
         return (mode & 0777)
                 | (isSet(mode, SETUID) ? 04000 : 0)
@@ -51,7 +51,7 @@ final class FileModes {
                 | (isSet(mode, STICKY) ? 01000 : 0);
     }
 
-    /// The Go mode for a file in an archive.
+    /// Returns the Go `FileMode` with the type and permissions of a tar entry.
     static int mode(TarEntry entry) {
         int kind = switch (entry.kind()) {
             case FILE, HARD_LINK -> 0;

@@ -15,12 +15,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 
-/// Copies a directory from the client into an archive.
+/// Copies a directory from the client into a tar archive.
 ///
-/// The client first lists all files, in the order of their paths. Then we request contents by number, and the client
-/// sends those of several files mixed. Source: tonistiigi/fsutil, `receive.go` and `send.go`.
+/// The client first lists all files, sorted by path. The engine then requests contents by index, and the client
+/// interleaves the chunks of several files. Source: tonistiigi/fsutil, `receive.go` and `send.go`.
 final class FileReceiver {
-    /// Enough requests to keep the client busy; with thousands it would wait for us to read.
+    /// Limits the outstanding file requests. This many keep the client busy; with thousands, the client would
+    /// block until the engine reads.
     private static final int PENDING_REQUESTS_MAX = 128;
 
     private final BlockingStream<Packet, Packet> client;
@@ -44,9 +45,9 @@ final class FileReceiver {
         }
     }
 
-    /// Where the files are written.
+    /// The destination of received files.
     ///
-    /// @param changes comparison with the former context
+    /// @param changes the comparison with the previous context, which supplies unchanged files
     record Target(RandomAccessArchive archive, ContextChanges changes) {}
 
     private FileReceiver(BlockingStream<Packet, Packet> client, Target target, LongConsumer progress) {
@@ -56,7 +57,9 @@ final class FileReceiver {
         this.progress = progress;
     }
 
-    /// @param progress receives the number of bytes that have arrived so far
+    /// Receives the client's file list and the contents of all changed files into the target archive.
+    ///
+    /// @param progress a callback for the number of bytes received so far
     static void receive(BlockingStream<Packet, Packet> client, Target target, LongConsumer progress)
             throws IOException, InterruptedException {
         FileReceiver receiver = new FileReceiver(client, target, progress);
@@ -106,7 +109,7 @@ final class FileReceiver {
         Map<Integer, RequestedFile> open = new HashMap<>();
         int requestCount = 0;
         while (requestCount < requested.size() || !open.isEmpty()) {
-            // Requests that go together cost both sides one wake-up.
+            // Batch the requests: a batch costs each side only one wake-up.
             boolean hasRoom = open.size() <= PENDING_REQUESTS_MAX / 2;
             while (hasRoom && requestCount < requested.size() && open.size() < PENDING_REQUESTS_MAX) {
                 RequestedFile file = requested.get(requestCount++);
@@ -130,7 +133,8 @@ final class FileReceiver {
         }
     }
 
-    /// If a file grows while it is read, as a log does, only the length from the list is used.
+    /// Writes a chunk of a file to the archive. A file that grows during the transfer, such as a log, is truncated
+    /// to the listed size.
     private void appendChunk(RequestedFile file, ByteString bytes) throws IOException {
         long room = file.entry.sizeBytes() - file.arrivedBytes;
         int count = (int) Math.min(room, bytes.size());
@@ -152,7 +156,8 @@ final class FileReceiver {
         }
     }
 
-    /// Empty for a socket, which is useless without its program.
+    /// Converts a file's metadata to a tar entry. Returns empty for a socket, which is useless without the
+    /// listening process.
     private static Optional<TarEntry> toTarEntry(Stat stat) {
         Optional<TarEntry.Kind> kind = FileModes.kind(stat);
         String link = FileNames.text(stat.getLinkname().toByteArray());

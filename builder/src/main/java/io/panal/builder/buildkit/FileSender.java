@@ -21,15 +21,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Sends the files of an archive to the client, which writes them to a directory on its host; see [FileReceiver].
+/// Sends the files of a tar archive to a directory on the client's host. [FileReceiver] describes the protocol.
 final class FileSender {
     private static final int CHUNK_BYTES = 32 << 10;
 
     private final BlockingStream<Packet, Packet> client;
     private final List<IndexedEntry> files = new ArrayList<>();
 
-    /// @param path  without slashes at its ends
-    /// @param contentOffset position of the content in the archive
+    /// A tar entry and the location of the entry's content.
+    ///
+    /// @param path the path without leading or trailing slashes
+    /// @param contentOffset the byte offset of the content in the archive
     private record IndexedEntry(String path, TarEntry entry, long contentOffset) {}
 
     private FileSender(BlockingStream<Packet, Packet> client) {

@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
 /// Builds a Dockerfile with the files and secrets of the client's session.
 final class Frontend {
     private static final Pattern SYNTAX_DIRECTIVE = Pattern.compile("(?i)\\A(?:#[^\\n]*\\n)*?#\\s*syntax\\s*=\\s*(\\S+)");
-    /// The image of the Dockerfile's own syntax, in any registry.
+    /// Matches the image name of the standard Dockerfile frontend, `docker/dockerfile`, in any registry.
     private static final Pattern STANDARD_FRONTEND = Pattern.compile("(.*/)?docker/dockerfile(-upstream)?([:@].*)?");
 
     private static final String MULTI_PLATFORM_PREFIX = ImageStore.BUILD_RESULT + "platforms-";
@@ -34,7 +34,7 @@ final class Frontend {
     private final AwaitedObjects<BuildSession> sessions;
     private final ContextStore contexts;
 
-    /// What the frontend needs.
+    /// The engine components on which [Frontend] depends.
     record Parts(
             Containers containers,
             LocalImages images,
@@ -50,12 +50,12 @@ final class Frontend {
         this.contexts = parts.contexts();
     }
 
-    /// A request for a build.
+    /// A request to build a Dockerfile.
     ///
-    /// @param frontend   `dockerfile.v0`, or `gateway.v0` with the image of a frontend
-    /// @param attributes see [FrontendOptions]
-    /// @param inputs     results of the client's other builds, by name
-    /// @param body       the context, if it came with the request
+    /// @param frontend the frontend's name: `dockerfile.v0`, or `gateway.v0` with a frontend image
+    /// @param attributes the build options, see [FrontendOptions]
+    /// @param inputs the results of the client's other builds, by name
+    /// @param body the context, if sent as the request body
     record Request(
             String frontend, Map<String, String> attributes, Map<String, Definition> inputs, Optional<Path> body) {
         Request(String frontend, Map<String, String> attributes, Map<String, Definition> inputs) {
@@ -63,7 +63,10 @@ final class Frontend {
         }
     }
 
-    /// @throws RuntimeException a gRPC status that shows the failed lines of the Dockerfile
+    /// Fetches the sources, builds the Dockerfile for each requested platform, and returns the resulting image or
+    /// multi-platform index.
+    ///
+    /// @throws RuntimeException if a step fails: a gRPC status with the failed lines of the Dockerfile
     StoredImage build(BuildJob job, Request request) throws IOException, InterruptedException {
         FrontendOptions options = FrontendOptions.of(request.attributes());
         requireDockerfileFrontend(request.frontend(), options);
@@ -103,7 +106,7 @@ final class Frontend {
         }
     }
 
-    /// Whether a build's result has an image for each of its platforms.
+    /// Returns whether a build result is an index with one image per platform.
     static boolean isMultiPlatform(StoredImage result) {
         return result.names().stream().anyMatch(name -> name.startsWith(MULTI_PLATFORM_PREFIX));
     }
@@ -142,7 +145,7 @@ final class Frontend {
         }
     }
 
-    /// Runs commands, and describes a failed one with BuildKit's message.
+    /// Wraps a command runner so that a non-zero exit code is reported in BuildKit's wording.
     private static Build.CommandRunner withBuildkitMessages(Build.CommandRunner runs) {
         return new Build.CommandRunner() {
             @Override

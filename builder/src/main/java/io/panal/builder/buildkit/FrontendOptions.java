@@ -16,7 +16,7 @@ import java.util.TreeSet;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 
-/// The client's options for the Dockerfile frontend. Those that Docker would honour and Panal does not are refused.
+/// The client's options for the Dockerfile frontend. Options that Docker honours and Panal does not are rejected.
 ///
 /// Source: BuildKit's `frontend/dockerui/config.go`, buildx's `build/opt.go`.
 record FrontendOptions(Map<String, String> attributes) {
@@ -35,11 +35,12 @@ record FrontendOptions(Map<String, String> attributes) {
             "shm-size",
             "target",
             "ulimit");
-    /// The client's capabilities, optional cache hints, and the frontend's image.
+    /// The options that are ignored without a warning: the client's capabilities, optional cache hints, and the
+    /// frontend's image.
     private static final Set<String> WITHOUT_EFFECT =
             Set.of("cache-from", "cache-imports", "cmdline", "frontend.caps", "source");
 
-    /// An attestation that is switched off, or that buildx adds by itself.
+    /// Matches the value of an attestation that is disabled, or that buildx adds by default.
     private static final String IGNORABLE_ATTESTATION = "(.*,)?disabled=true(,.*)?|mode=min,inline-only=true";
 
     private static final Set<String> UNSUPPORTED_OPTIONS =
@@ -69,7 +70,8 @@ record FrontendOptions(Map<String, String> attributes) {
         return new FrontendOptions(attributes);
     }
 
-    /// The platforms to build for, this host's first; one empty text if the client names none.
+    /// Returns the target platforms, with this host's platform first. Returns a single empty string if the client
+    /// specifies none.
     List<String> platforms() throws BuildException {
         Set<String> platforms = new LinkedHashSet<>();
         for (String text : commaSeparatedValues("platform")) {
@@ -101,7 +103,7 @@ record FrontendOptions(Map<String, String> attributes) {
                 BuildHistory.BUILDKIT);
     }
 
-    /// Warnings about the options that Docker does not know either.
+    /// Returns a warning for each unknown option. Docker does not recognize these options either.
     List<String> warnings() {
         return attributes.keySet().stream()
                 .filter(name -> !SUPPORTED_OPTIONS.contains(name) && !WITHOUT_EFFECT.contains(name) && !UNSUPPORTED_OPTIONS.contains(name))
@@ -111,14 +113,14 @@ record FrontendOptions(Map<String, String> attributes) {
                 .toList();
     }
 
-    /// Returns an empty text if the option is not set.
+    /// Returns the value of an option, or an empty string if unset.
     String text(String name) {
         return attributes.getOrDefault(name, "");
     }
 
     /// Returns the client's name for the directory with the Dockerfile or the context.
     ///
-    /// @param role `dockerfile` or `context`
+    /// @param role the kind of directory: `dockerfile` or `context`
     String directory(String role) {
         return text(role + "key").isEmpty() ? role : text(role + "key");
     }
@@ -127,7 +129,7 @@ record FrontendOptions(Map<String, String> attributes) {
         return text("filename").isEmpty() ? "Dockerfile" : text("filename");
     }
 
-    /// Returns the options with a prefix, by their names without it.
+    /// Returns the options whose names start with `prefix`, keyed by the rest of the name.
     Map<String, String> group(String prefix) {
         Map<String, String> group = new TreeMap<>();
         attributes.forEach((name, value) -> {
@@ -138,19 +140,19 @@ record FrontendOptions(Map<String, String> attributes) {
         return group;
     }
 
-    /// Whether to reuse cached steps.
+    /// Returns whether cached steps may be reused: false only if `no-cache` is set without a list of stages.
     private boolean usesCache() {
         return !attributes.containsKey("no-cache") || !text("no-cache").isEmpty();
     }
 
-    /// Stages that must be built without the cache.
+    /// Returns the names of the stages that must be built without the cache.
     private Set<String> noCacheStages() {
         return text("no-cache").isEmpty()
                 ? Set.of()
                 : new TreeSet<>(List.of(text("no-cache").split(",", -1)));
     }
 
-    /// Options for the commands' containers, by the names of the parameters of `POST /build`.
+    /// Returns the options for the containers of `RUN` commands, keyed by the parameter names of `POST /build`.
     Map<String, String> containerOptions() throws BuildException {
         Map<String, String> options = new TreeMap<>();
         options.put("shmsize", text("shm-size"));
@@ -172,7 +174,7 @@ record FrontendOptions(Map<String, String> attributes) {
                 : List.of(text(name).replace("\"", "").split(",", -1));
     }
 
-    /// Converts `nofile=1000:2000,nproc=10` to JSON.
+    /// Converts the `ulimit` option, such as `nofile=1000:2000,nproc=10`, to the Engine API's JSON.
     private String ulimitsAsJson() throws BuildException {
         ArrayNode limits = JsonMapper.shared().createArrayNode();
         for (String limit : commaSeparatedValues("ulimit")) {

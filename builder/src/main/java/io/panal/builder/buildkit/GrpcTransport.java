@@ -23,13 +23,14 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
-/// gRPC on connections that began as an HTTP/1.1 request.
+/// Runs gRPC over connections that were upgraded from HTTP/1.1.
 ///
-/// gRPC insists on opening and accepting connections itself. It does so inside this process, and [ChannelPump] copies
-/// the bytes from and to the client's connection.
+/// The gRPC library cannot adopt an existing connection. The library therefore uses in-process channels, and
+/// [ChannelPump] copies the bytes from and to the client's connection.
 final class GrpcTransport implements Closeable {
     private static final int LARGEST_MESSAGE_BYTES = 16 << 20;
-    /// gRPC closes connections without calls, but a long build step makes none.
+    /// A practically infinite idle timeout. gRPC closes connections without calls, and a long build step makes no
+    /// calls.
     private static final long IDLE_TIMEOUT_DAYS = 365;
 
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(
@@ -37,7 +38,9 @@ final class GrpcTransport implements Closeable {
     private final LocalAddress address = new LocalAddress("buildkit-" + UUID.randomUUID());
     private final Server server;
 
-    /// @param services  must not block the calling thread
+    /// Starts an in-process gRPC server.
+    ///
+    /// @param services the services to offer, which must not block the calling thread
     GrpcTransport(List<BindableService> services, ServerInterceptor interceptor) throws IOException {
         NettyServerBuilder builder = NettyServerBuilder.forAddress(address)
                 .bossEventLoopGroup(loop)
@@ -52,7 +55,7 @@ final class GrpcTransport implements Closeable {
         server = builder.build().start();
     }
 
-    /// Answers a client's calls until the connection ends.
+    /// Serves a client's gRPC calls until the connection ends.
     void serve(Duplex client) throws IOException {
         ChannelPump pump = new ChannelPump();
         var _ = new Bootstrap()
@@ -63,12 +66,14 @@ final class GrpcTransport implements Closeable {
         pump.run(client);
     }
 
-    /// Receives a channel to the client; must return at once.
+    /// A callback that receives the gRPC channel of a new client session.
     interface ChannelListener {
+        /// Receives the channel for calls to the client. Must not block.
         void onOpen(ManagedChannel client);
     }
 
-    /// Provides a channel for requests to the client until the connection ends.
+    /// Opens a gRPC channel for calls to the client, passes the channel to the callback, and blocks until the
+    /// connection ends.
     void runReverseChannel(Duplex client, ChannelListener listener) throws IOException {
         LocalAddress address = new LocalAddress("session-" + UUID.randomUUID());
         ChannelPump pump = new ChannelPump();

@@ -26,8 +26,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/// `POST /build?version=2`: builds for libraries and for Docker's clients before 23, which may open a session but do
-/// not use gRPC for the request.
+/// Serves `POST /build?version=2` for libraries and for Docker clients before version 23, which may open a session
+/// but do not request the build through gRPC.
 ///
 /// Source: Docker CLI 20.10, `image/build_buildkit.go`; moby's `builder/builder-next/builder.go`.
 final class LegacyBuildEndpoint {
@@ -62,7 +62,9 @@ final class LegacyBuildEndpoint {
         call.exchange().respondEmpty(200);
     }
 
-    /// @param body the context, unless the parameter `remote` names another
+    /// Runs the build that the query describes, and streams progress and the result as JSON lines.
+    ///
+    /// @param body the context, unless the parameter `remote` names another context
     void build(Call call, Path body) throws IOException {
         Query query = call.query();
         Map<String, String> attributes = toFrontendAttributes(query);
@@ -204,7 +206,7 @@ final class LegacyBuildEndpoint {
         return exporters;
     }
 
-    /// Writes one JSON object for each line; the response begins with the first.
+    /// Streams an HTTP response with one JSON object per line. The headers are sent with the first line.
     private static final class JsonLinesResponse implements AutoCloseable {
         private final Exchange exchange;
         private Optional<OutputStream> out = Optional.empty();
@@ -213,7 +215,9 @@ final class LegacyBuildEndpoint {
             this.exchange = exchange;
         }
 
+        /// A callback that supplies the payload of an auxiliary JSON message.
         interface MessageFiller {
+            /// Adds the `aux` field to a message that is about to be sent.
             void fill(ObjectNode node);
         }
 

@@ -13,10 +13,10 @@ import io.panal.images.reference.Digest;
 import java.io.IOException;
 import java.util.Optional;
 
-/// Reads and writes BuildKit's instructions (LLB) if they only refer to an image.
+/// Parses and creates the BuildKit build graphs (LLB definitions) that only refer to an image.
 ///
-/// A client uses them to pass the result of one build to another: `additional_contexts: [base=service:base]` in a
-/// compose file.
+/// A client uses such a definition to pass the result of one build to another:
+/// `additional_contexts: [base=service:base]` in a compose file.
 final class LlbDefinitions {
     private static final String IMAGE_PREFIX = "docker-image://";
 

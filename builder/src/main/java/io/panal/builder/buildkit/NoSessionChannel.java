@@ -8,7 +8,8 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
-/// Answers every call like a client that does not offer the service.
+/// A gRPC channel for a client that has opened no session. Every call fails with `UNIMPLEMENTED`, as if the client
+/// did not offer the service.
 final class NoSessionChannel extends Channel {
     @Override
     public <Q, A> ClientCall<Q, A> newCall(MethodDescriptor<Q, A> method, CallOptions options) {

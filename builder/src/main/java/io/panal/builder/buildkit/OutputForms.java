@@ -16,9 +16,9 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Reads the options of an output that say in which form its image is written.
+/// Parses the exporter options that set an image's compression, media types and annotations.
 ///
-/// Source: BuildKit's `exporter/containerimage`, as Docker 28.5 runs it with containerd's store.
+/// Source: BuildKit's `exporter/containerimage`, as run by Docker 28.5 with the containerd image store.
 final class OutputForms {
     private static final Pattern ANNOTATION =
             Pattern.compile("annotation(?:-([a-z-]+))?(?:\\[([A-Za-z0-9_/-]+)])?\\.(\\S+)");
@@ -27,7 +27,7 @@ final class OutputForms {
 
     private OutputForms() {}
 
-    /// Whether [#of] reads this option.
+    /// Returns whether [#of] parses this exporter option.
     static boolean isFormOption(String option) {
         return FORMAT_OPTIONS.contains(option) || ANNOTATION.matcher(option).matches();
     }
@@ -83,7 +83,7 @@ final class OutputForms {
         return level.map(Integer::valueOf);
     }
 
-    /// An option without a value is true.
+    /// Parses a boolean exporter option. An option with an empty value is true.
     private static boolean parseBoolean(Map<String, String> options, String name, boolean defaultValue) throws BuildException {
         String text = options.getOrDefault(name, String.valueOf(defaultValue));
         return text.isEmpty()

@@ -11,24 +11,24 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 
-/// An archive on disk whose files can be written in any order and at the same time: each file's position is fixed
-/// when it is added.
+/// Writes a tar archive whose file contents may arrive interleaved and in any order. Adding an entry reserves the
+/// space for the content.
 final class RandomAccessArchive implements Closeable {
     private static final int TAR_BLOCK_BYTES = 512;
 
     private final FileChannel channel;
     private long end;
-    /// The last bytes before `end`, which are not copied yet.
+    /// The range of another archive that still has to be copied to the bytes just before `end`.
     private Optional<Range> pending = Optional.empty();
 
-    /// Whole entries of another archive, from `start` to before `end`.
+    /// A byte range that covers whole entries of another archive, from `start` (inclusive) to `end` (exclusive).
     record Range(FileChannel archive, long start, long end) {}
 
     RandomAccessArchive(Path file) throws IOException {
         channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     }
 
-    /// @return position of the entry's content
+    /// Appends an entry's header, reserves space for the content, and returns the byte offset of that space.
     long add(TarEntry entry) throws IOException {
         copyPending();
         var head = new ByteArrayOutputStream();
@@ -46,13 +46,13 @@ final class RandomAccessArchive implements Closeable {
         }
     }
 
-    /// The position of the next entry.
+    /// Returns the byte offset at which the next entry will start.
     long end() {
         return end;
     }
 
-    /// Adds entries of another archive, which must stay open until this one is closed. The kernel copies neighbours
-    /// together.
+    /// Appends entries of another archive, which must stay open until this archive is closed. Adjacent ranges are
+    /// merged into a single in-kernel copy.
     void addAll(Range range) throws IOException {
         if (pending.filter(previous -> previous.end() != range.start()).isPresent()) {
             copyPending();

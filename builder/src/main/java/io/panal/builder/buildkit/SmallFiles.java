@@ -51,7 +51,7 @@ final class SmallFiles {
         }
     }
 
-    /// Returns the text of a file; follows links.
+    /// Returns the content of a file, following symlinks; empty if the archive has no such file.
     Optional<String> text(String name) {
         String path = name;
         for (int i = 0; i < SYMLINK_HOPS_MAX && links.containsKey(path); i++) {

@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BinaryOperator;
 
-/// The build cache: results of single steps, cache mounts, and former contexts.
+/// Lists and prunes the build cache: step results, cache mounts, and previous build contexts.
 public final class StepCache {
     private static final String STEP_DESCRIPTION = "a step of a build";
 
@@ -28,8 +28,10 @@ public final class StepCache {
         this.contexts = contexts;
     }
 
-    /// @param isUsed whether an image of a user needs the step too
-    /// @param sizeBytes size of the step's own files
+    /// Describes an entry of the build cache, for disk usage and prune reports.
+    ///
+    /// @param sizeBytes the size of the step's own files
+    /// @param isUsed whether a user's image needs the step too
     public record CacheRecord(String id, String description, Instant createdAt, long sizeBytes, boolean isUsed) {}
 
     List<CacheRecord> list() throws IOException {
@@ -49,8 +51,10 @@ public final class StepCache {
         return new CacheRecord("contexts", "files that clients sent", Instant.now(), bytes, false);
     }
 
-    /// @param counted layers that were already counted: a step that creates no files ends with the former
-    ///   step's layer
+    /// Returns the cache record of a step, sized by the step's top layer.
+    ///
+    /// @param counted the layers already counted, updated here: a step that creates no files shares the previous
+    ///     step's top layer
     private static CacheRecord describeStep(StoredImage image, Set<String> counted) {
         boolean isNew = !image.layers().isEmpty()
                 && counted.add(image.layers().getLast().chain());
@@ -58,17 +62,19 @@ public final class StepCache {
         return new CacheRecord(image.configuration().id(), STEP_DESCRIPTION, image.createdAt(), size, isUsed(image));
     }
 
-    /// What a prune leaves. A size of zero sets no limit; without any limit, nothing stays.
+    /// The retention limits of a build cache prune. A size of zero sets no limit; without any limit, everything is
+    /// removed.
     ///
-    /// @param until only older entries go
-    /// @param reservedBytes so much of the cache may always stay
-    /// @param mostBytes so much of it stays at most
-    /// @param freeBytes so much of the disk should be free
+    /// @param until the cutoff time: only older entries are removed
+    /// @param reservedBytes the cache size that may always be kept
+    /// @param mostBytes the maximum cache size to keep
+    /// @param freeBytes the desired free disk space
     public record Limits(Optional<Instant> until, long reservedBytes, long mostBytes, long freeBytes) {
         boolean hasSizeLimit() {
             return reservedBytes > 0 || mostBytes > 0 || freeBytes > 0;
         }
 
+        /// Returns the cache size to prune down to, given the current cache size and free disk space in bytes.
         long keptBytes(long total, long free) {
             long forDisk = total - Math.max(0, freeBytes - free);
             long requested = freeBytes == 0 ? mostBytes : Math.min(forDisk, mostBytes == 0 ? total : mostBytes);
@@ -76,18 +82,22 @@ public final class StepCache {
         }
     }
 
-    /// Something to remove.
+    /// A build cache entry that a prune may remove.
     ///
-    /// @param sizes the sizes of what it holds, by a name that is the same for all entries that hold it
+    /// @param sizes the sizes in bytes of the entry's layers or files, keyed so that shared data has the same key
+    ///     in all entries
     private record PruneCandidate(CacheRecord cacheRecord, Map<String, Long> sizes, Removal removal) {}
 
+    /// The action that deletes one build cache entry.
     private interface Removal {
+        /// Deletes the cache entry, and returns false if nothing was deleted.
         boolean run() throws IOException;
     }
 
-    /// Removes entries, the oldest first; the next build runs their steps again. Users' images stay.
+    /// Removes cache entries, oldest first, until the limits are satisfied. The next build reruns the removed
+    /// steps. Users' images are kept.
     ///
-    /// @return the removed entries, each with the bytes that became free
+    /// @return the removed entries, each with the number of freed bytes
     public synchronized List<CacheRecord> prune(Limits limits) throws IOException {
         List<PruneCandidate> entries = listPruneCandidates();
         Map<String, Long> sizes = new HashMap<>();
@@ -120,7 +130,8 @@ public final class StepCache {
         return removed;
     }
 
-    /// In the order of removal. A step is as young as the youngest one that continues it, and goes after that.
+    /// Lists all cache entries in removal order. A step has the age of the newest step built on top, and is
+    /// removed after that step.
     private List<PruneCandidate> listPruneCandidates() throws IOException {
         List<StoredImage> all = store.list();
         Set<String> needed = new HashSet<>();
@@ -171,6 +182,7 @@ public final class StepCache {
         return image.names().stream().anyMatch(name -> name.startsWith(ImageStore.BUILD_STEP));
     }
 
+    /// Returns whether the image also has a name outside the build cache.
     private static boolean isUsed(StoredImage image) {
         return image.names().stream().anyMatch(name -> !name.startsWith(ImageStore.BUILD_STEP));
     }

@@ -13,22 +13,25 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
-/// A connection inside a gRPC call: clients that speak gRPC from the first byte open their session this way.
+/// Tunnels a byte stream through a gRPC call. Clients that use gRPC from the first byte open a session this way.
 final class Tunnel implements StreamObserver<BytesMessage> {
     private final ServerCallStreamObserver<BytesMessage> client;
-    /// An empty element marks the end.
+    /// The unread chunks from the client. An empty element marks the end of the stream.
     private final BlockingQueue<Optional<ByteString>> arrived = new LinkedBlockingQueue<>();
 
     private Tunnel(ServerCallStreamObserver<BytesMessage> client) {
         this.client = client;
     }
 
-    /// Uses the connection until it ends.
+    /// Handles the connection that is tunnelled through a gRPC call.
     interface ConnectionHandler {
+        /// Serves the connection, blocking until the connection ends.
         void handle(Duplex connection) throws IOException;
     }
 
-    /// @return receives the client's messages
+    /// Runs the handler on a new thread with the tunnelled connection.
+    ///
+    /// @return the observer that receives the client's messages
     static StreamObserver<BytesMessage> open(StreamObserver<BytesMessage> responses, ConnectionHandler handler) {
         Tunnel tunnel = new Tunnel((ServerCallStreamObserver<BytesMessage>) responses);
         // Requests one message at a time, so that unread data stays at the client.
@@ -55,6 +58,7 @@ final class Tunnel implements StreamObserver<BytesMessage> {
         arrived.add(Optional.empty());
     }
 
+    /// Reads the client's gRPC messages as a byte stream, requesting one message at a time.
     private final class Input extends BlockInput {
         private ByteString current = ByteString.EMPTY;
         private boolean ended;
@@ -85,6 +89,7 @@ final class Tunnel implements StreamObserver<BytesMessage> {
         }
     }
 
+    /// Sends each write to the client as one gRPC message.
     private static final class Output extends BlockOutput {
         private final BlockingCalls.ClientStream<BytesMessage> client;
 

@@ -2,11 +2,14 @@ package io.panal.builder.buildkit;
 
 import io.panal.builder.dockerfile.BuildException;
 
-/// Refuses what only BuildKit itself can do, and says how to start it in a container on this engine.
+/// Creates the errors for features that only the real BuildKit has, with instructions to start BuildKit in a
+/// container on this engine.
 final class UnsupportedFeatures {
     private UnsupportedFeatures() {}
 
-    /// @param feature the subject of the sentence
+    /// Returns the error that Panal's builder does not support a feature.
+    ///
+    /// @param feature the feature's name, as the subject of the message
     static BuildException requiresBuildkit(String feature) {
         return new BuildException("""
                 %s is not supported by Panal's builder. Start BuildKit in a container, and build with --builder buildkit and --push or --load:

@@ -6,10 +6,10 @@ import io.panal.buildkit.worker.BuildkitVersion;
 import io.panal.buildkit.worker.WorkerRecord;
 import java.util.List;
 
-/// Describes this host's abilities to BuildKit's clients.
+/// Describes this host's capabilities to BuildKit's clients.
 ///
-/// They include attestations, so that buildx sends the request and Panal's refusal can say what to do. Source of the
-/// names: BuildKit's `frontend/gateway/pb/caps.go`, `solver/pb/caps.go` and `worker/label`.
+/// Attestations are advertised although unsupported, so that buildx sends the request and Panal's error can give a
+/// remedy. Source of the names: BuildKit's `frontend/gateway/pb/caps.go`, `solver/pb/caps.go` and `worker/label`.
 final class Worker {
     private static final List<String> GATEWAY_CAPABILITIES = List.of(
             "solve.base",
@@ -37,8 +37,10 @@ final class Worker {
     private final String version;
     private final Builds builds;
 
-    /// @param id      this engine's id
-    /// @param version version of this program
+    /// Creates the description of this engine as a BuildKit worker.
+    ///
+    /// @param id the engine's ID
+    /// @param version the version of Panal
     Worker(String id, String version, Builds builds) {
         this.id = id;
         this.version = version;

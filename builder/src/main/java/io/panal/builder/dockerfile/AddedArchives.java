@@ -12,13 +12,14 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/// The archives that an `ADD` unpacks, compressed or not.
+/// Holds the open tar archives, compressed or not, that an `ADD` instruction extracts.
 ///
-/// They must be opened where the root is the host's, because decompression may need the host's programs. They are
-/// read where the root is the image's.
+/// The archives must be opened under the host's root directory, because decompression may need the host's
+/// programs. The archives are then read under the image's root directory.
 final class AddedArchives implements Closeable {
     private static final System.Logger LOG = System.getLogger(AddedArchives.class.getName());
-    /// Each has buffers, and may have a process that decompresses it.
+    /// Limits the archives of one `ADD`, because each open archive holds buffers and possibly a decompression
+    /// process.
     private static final int ARCHIVES_MAX = 100;
 
     private static final int TAR_BLOCK_BYTES = 512;
@@ -27,8 +28,8 @@ final class AddedArchives implements Closeable {
 
     private final Map<CopiedFiles.Source, InputStream> open = new HashMap<>();
 
-    /// Opens a source if it is an archive. Other files are closed and copied unchanged, even if they are
-    /// compressed.
+    /// Keeps a source open for extraction if the content is a tar archive. Any other file, even if compressed, is
+    /// closed and later copied unchanged.
     void open(CopiedFiles.Source source, InputStream file) throws IOException {
         PlainArchive plain = PlainArchive.of(file);
         var content = new BufferedInputStream(plain, 1 << 16);
@@ -56,7 +57,7 @@ final class AddedArchives implements Closeable {
         }
     }
 
-    /// The archive of a source; empty if the source is not an archive.
+    /// Returns a reader for the source's tar archive; empty if the source is not an archive.
     Optional<TarReader> find(CopiedFiles.Source source) {
         return Optional.ofNullable(open.get(source)).map(TarReader::new);
     }

@@ -11,6 +11,8 @@ final class ArgumentCounts {
 
     private ArgumentCounts() {}
 
+    /// Validates the number and form of an instruction's arguments.
+    ///
     /// @throws BuildException with a message for users, but without a line number
     static void check(Instruction instruction) throws BuildException {
         String word = instruction.keyword();

@@ -13,12 +13,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// A user's request for a build, and the interfaces that a build needs from its caller.
+/// A user's request for a build. The nested interfaces are the services that the caller must provide.
 ///
-/// @param dockerfile its text
-/// @param context an uncompressed archive, which is not changed
-/// @param contexts `--build-context`, by name
-/// @param ignored patterns of `.dockerignore`, if the client has sent ignored files too
+/// @param dockerfile the text of the Dockerfile
+/// @param context an uncompressed tar archive, which is not modified
+/// @param contexts the `--build-context` sources, by name
+/// @param ignored the `.dockerignore` patterns, if the client has sent ignored files too
 public record Build(
         String dockerfile,
         Path context,
@@ -31,18 +31,20 @@ public record Build(
         ignored = List.copyOf(ignored);
     }
 
-    /// A build that uses all files of its context.
+    /// Creates a build request that ignores no file of the context.
     public Build(String dockerfile, Path context, Map<String, Context> contexts, Options options, SecretProvider secrets) {
         this(dockerfile, context, contexts, options, secrets, List.of());
     }
 
-    /// @param arguments `--build-arg`
-    /// @param labels added to the image at the end
-    /// @param target name of the last stage to build; empty for the last one in the Dockerfile
-    /// @param platform see [BuildPlatform#parse]; empty for this host's
+    /// The options of `docker build` that affect how a Dockerfile is run.
+    ///
+    /// @param arguments the `--build-arg` values
+    /// @param labels the labels added to the final image
+    /// @param target the name of the last stage to build; empty for the Dockerfile's last stage
+    /// @param platform the target platform, see [BuildPlatform#parse]; empty for this host's platform
     /// @param cached whether to reuse the results of earlier builds
-    /// @param noCacheStages names of stages that do not reuse results
-    /// @param history the builder whose style the image's history has
+    /// @param noCacheStages the names of stages that reuse no results
+    /// @param history the builder whose style the image history follows
     public record Options(
             Map<String, String> arguments,
             Map<String, String> labels,
@@ -52,18 +54,22 @@ public record Build(
             Set<String> noCacheStages,
             BuildHistory history) {}
 
-    /// Files in addition to the main context.
+    /// A named source of files in addition to the main context (`--build-context`).
     public sealed interface Context {
-        /// @param archive uncompressed, and not changed
+        /// A named build context that consists of files.
+        ///
+        /// @param archive an uncompressed tar archive, which is not modified
         record Files(Path archive) implements Context {}
 
-        /// @param name the name in the form of `FROM`
+        /// A named build context that is an image.
+        ///
+        /// @param name the image reference, as written in `FROM`
         record Image(String name) implements Context {}
     }
 
-    /// What a client lends to a build: secrets and its ssh agent. The build does not store them.
+    /// Provides the client's secrets and SSH agents for the duration of a build. The build stores neither.
     public interface SecretProvider {
-        /// For clients that lend nothing.
+        /// The provider for clients that offer no secrets and no SSH agent.
         SecretProvider NOTHING = new SecretProvider() {
             @Override
             public Optional<byte[]> secret(String id) {
@@ -76,49 +82,53 @@ public record Build(
             }
         };
 
-        /// The value of a `--secret`.
+        /// Returns the value of the `--secret` with this ID; empty if the client has none.
         Optional<byte[]> secret(String id) throws IOException;
 
-        /// The agent of an `--ssh`: a socket that leads to the client's agent while the build runs.
+        /// Returns a Unix socket that forwards to the client's `--ssh` agent while the build runs; empty if
+        /// the ID is unknown.
         Optional<Path> agent(String id) throws IOException;
     }
 
-    /// What a build uses on this host.
+    /// The services of this host that a build uses.
     ///
     /// @param scratch a directory for temporary files
     public record Environment(Containers containers, BaseImageResolver bases, CommandRunner runner, Path scratch) {}
 
-    /// Finds the images that stages begin with.
+    /// Resolves the images that `FROM` and `--from` refer to.
     @FunctionalInterface
     public interface BaseImageResolver {
-        /// Finds an image by name, and pulls it if necessary. Several threads may call this.
+        /// Finds an image by name, pulling the image if necessary. Must be thread-safe.
         ///
-        /// @param platform empty for that of a stored image, or else this host's
+        /// @param platform the required platform; empty to accept a stored image's platform, or else to pull
+        ///     this host's
         /// @throws IOException with a message for users
         StoredImage image(String name, Optional<Platform> platform) throws IOException, InterruptedException;
     }
 
-    /// Runs commands. Several threads may call this.
+    /// Runs the commands of `RUN` instructions in containers. Must be thread-safe.
     @FunctionalInterface
     public interface CommandRunner {
-        /// Runs a command in a container, and calls `after` before it removes the container.
+        /// Runs a command in a container, and calls `after` before removing the container.
         ///
         /// @throws IOException with a message for users; a [BuildException] if the command has failed
         <T> T run(Command command, Step step, ResultReader<T> after) throws IOException, InterruptedException;
 
-        /// Whether the container of a command that has succeeded stays, with its files.
+        /// Returns whether the container of a successful command is kept, including the container's files.
         default boolean keepsContainers() {
             return false;
         }
     }
 
-    /// @param image its name in the store
-    /// @param arguments the program comes first
-    /// @param environment added to the image's variables
-    /// @param directory the working directory; empty for the root
-    /// @param user empty for root
-    /// @param network `none`, `host`, or empty for the build's network
-    /// @param volumes paths at which the command works on a copy, so that the image does not get its changes
+    /// The command of a `RUN` instruction, with the settings of the container.
+    ///
+    /// @param image the image's name in the store
+    /// @param arguments the command line, starting with the program
+    /// @param environment the environment variables added to the image's
+    /// @param directory the working directory; empty for `/`
+    /// @param user the user; empty for root
+    /// @param network the network mode: `none`, `host`, or empty for the build's network
+    /// @param volumes the paths at which the command works on a copy, so that changes do not reach the image
     public record Command(
             String image,
             List<String> arguments,
@@ -129,98 +139,109 @@ public record Build(
             List<Mount> mounts,
             List<String> volumes) {}
 
-    /// Owner and permissions of a file.
+    /// The UID, GID and permissions of a mounted file or directory.
     ///
-    /// @param mode the lower twelve bits
+    /// @param mode the lower twelve bits of the Unix mode
     public record Access(long user, long group, int mode) {}
 
-    /// Whether several commands may use a cache at the same time.
+    /// Controls how concurrent commands share a cache mount (`RUN --mount=type=cache,sharing=...`).
     public enum Sharing {
-        /// They may use the same cache.
+        /// Concurrent commands use the same cache directory.
         SHARED,
-        /// Each of them gets a cache of its own.
+        /// Each concurrent command gets a separate cache directory.
         PRIVATE,
-        /// They wait for each other.
+        /// A command waits until no other command uses the cache directory.
         LOCKED
     }
 
-    /// Files that a command sees, but that do not become part of the image.
+    /// A `RUN --mount`: files that are available to a command, but do not become part of the image.
     public sealed interface Mount {
-        /// The absolute path in the container.
+        /// Returns the absolute path of the mount point in the container.
         String target();
 
-        /// @param source path on this host
+        /// A bind mount for a `RUN` command.
+        ///
+        /// @param source the path on this host
         record Files(Path source, String target, boolean readOnly) implements Mount {}
 
-        /// A directory that remains after the build.
+        /// A cache mount: a directory that persists between builds.
         ///
-        /// @param fill writes the first files into a new cache
+        /// @param fill the callback that writes the initial files of a new cache
         record Cache(String id, String target, boolean readOnly, Sharing sharing, Access access, CacheInitializer fill)
                 implements Mount {}
 
-        /// @param sizeBytes zero for the kernel's default
+        /// A tmpfs mount for a `RUN` command.
+        ///
+        /// @param sizeBytes the size limit; zero for the kernel's default
         record Tmpfs(String target, long sizeBytes) implements Mount {}
 
-        /// A file that is never written to a disk.
+        /// A secret, mounted as a file that is never written to disk.
         record Secret(ByteBuffer content, String target, Access access) implements Mount {}
     }
 
-    /// Writes files into an empty directory.
+    /// Supplies the initial content of a new cache mount.
     @FunctionalInterface
     public interface CacheInitializer {
+        /// Writes the initial files into the empty cache directory.
         void populate(Path directory) throws IOException;
     }
 
     /// Reads the result from a container whose command has succeeded.
     @FunctionalInterface
     public interface ResultReader<T> {
+        /// Reads the step's result from the container with this ID, before the container is removed.
         T read(String container) throws IOException;
     }
 
-    /// Receives the progress of a build. Several threads call it, because independent stages run at the same time.
+    /// Receives the progress of a build. Must be thread-safe, because independent stages run concurrently.
     public interface ProgressListener {
+        /// Reports the start of a step, and returns the listener for that step's output and result.
         Step onStepStarted(Heading heading);
 
-        /// Reports something that is allowed, but probably a mistake.
+        /// Reports a lint warning: valid Dockerfile content that is probably a mistake.
         ///
-        /// @param rule name of the rule in `docker build --check`
-        /// @param line the line of the Dockerfile; the first is 1
+        /// @param rule the name of the rule in `docker build --check`
+        /// @param line the 1-based line of the Dockerfile
         void warn(String rule, String text, int line);
 
         /// Receives the last image of each stage before the target, in the order of the Dockerfile.
         default void onStageBuilt(StoredImage image) {}
     }
 
-    /// Describes a step.
+    /// Identifies a build step in progress output.
     ///
-    /// @param stage its name; `stage-0` and so on if it has none
-    /// @param number the number of the step in the whole build; the first is 1
-    /// @param text the instruction; the logins of its URLs are hidden
-    /// @param place position among the steps of its stage that change files
+    /// @param stage the stage's name; `stage-0` and so on if unnamed
+    /// @param number the 1-based number of the step in the whole build
+    /// @param text the instruction, with URL credentials redacted
+    /// @param place the position among the stage's steps that change files
     public record Heading(String stage, int number, int total, String text, StagePosition place) {
         public Heading {
             text = Printable.withoutLogins(text);
         }
     }
 
-    /// @param number the first is 1, which is `FROM`; zero for a step that changes no files
+    /// A step's position among the file-changing steps of a stage, displayed as `2/5`.
+    ///
+    /// @param number the position, where 1 is `FROM`; zero for a step that changes no files
     public record StagePosition(int number, int total) {}
 
     /// Receives the progress of one step, on one thread except for [#output]. The last call is either
     /// [#onCompleted] or [#onFailed].
     public interface Step {
-        /// Receives the output of commands.
+        /// Returns the receiver for the stdout and stderr of the step's command.
         OutputReceiver output();
 
-        /// Receives the builder's own messages, in the form of the classic builder:
-        /// ` ---> Running in 0123456789ab`.
+        /// Reports a status message in the format of the classic builder: ` ---> Running in 0123456789ab`.
         ///
-        /// @param line the line without its line end
+        /// @param line the message, without a line break
         void note(String line);
 
-        /// @param cached whether the result of an earlier build was used
+        /// Reports that the step has succeeded.
+        ///
+        /// @param cached whether the result of an earlier build was reused
         void onCompleted(boolean cached);
 
+        /// Reports that the step has failed, with a message for the user.
         void onFailed(String message);
     }
 }

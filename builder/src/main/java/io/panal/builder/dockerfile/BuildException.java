@@ -4,11 +4,11 @@ import io.panal.core.text.Printable;
 import java.io.IOException;
 import java.util.List;
 
-/// The reason why a build has failed, for users. It hides the logins of URLs.
+/// Reports a failed build with a message for users. Credentials in URLs are redacted.
 public final class BuildException extends IOException {
     private static final long serialVersionUID = 1L;
     private static final String SEPARATOR_LINE = "-".repeat(20);
-    /// Number of lines to show before and after the failed ones.
+    /// The number of Dockerfile lines shown before and after the failed instruction.
     private static final int CONTEXT_LINES = 2;
 
     /// The exit code of the failed command; 0 if no command has failed.
@@ -18,20 +18,24 @@ public final class BuildException extends IOException {
     private int lastLine;
     private String excerpt = "";
 
+    /// Creates a build failure that was not caused by a command's exit code.
     public BuildException(String message) {
         this(message, 0);
     }
 
+    /// Creates a build failure with the exit code of the failed command.
     public BuildException(String message, int code) {
         super(Printable.withoutLogins(message));
         this.code = code;
     }
 
+    /// Returns the exit code of the failed command; 0 if no command has failed.
     public int code() {
         return code;
     }
 
-    /// Sets the place in the Dockerfile, unless a more exact one is known.
+    /// Records the Dockerfile lines of the failure, unless a more exact location is already set, and returns this
+    /// exception.
     BuildException at(Instruction.Location place) {
         if (firstLine == 0) {
             firstLine = place.first();
@@ -40,18 +44,18 @@ public final class BuildException extends IOException {
         return this;
     }
 
-    /// First line of the failed instruction; the first of the Dockerfile is 1, and zero means that no instruction
-    /// has failed.
+    /// Returns the 1-based first line of the failed instruction; zero if the failure belongs to no instruction.
     public int firstLine() {
         return firstLine;
     }
 
-    /// Last line of the failed instruction.
+    /// Returns the 1-based last line of the failed instruction; zero if the failure belongs to no instruction.
     public int lastLine() {
         return lastLine;
     }
 
-    /// Sets the excerpt of the Dockerfile.
+    /// Attaches the Dockerfile lines around the failed instruction, if the location is known, and returns this
+    /// exception.
     BuildException attachExcerpt(String dockerfile, String name) {
         if (firstLine > 0 && excerpt.isEmpty()) {
             List<String> lines = Printable.withoutLogins(dockerfile).lines().toList();
@@ -66,7 +70,7 @@ public final class BuildException extends IOException {
         return this;
     }
 
-    /// The lines of the Dockerfile around the failed instruction; empty if none has failed.
+    /// Returns the numbered Dockerfile lines around the failed instruction; empty if no instruction has failed.
     public String excerpt() {
         return excerpt;
     }

@@ -25,7 +25,7 @@ public enum BuildHistory {
         }
     },
 
-    /// BuildKit, which stores results in its cache.
+    /// The style of BuildKit, which stores step results in the build cache.
     BUILDKIT {
         @Override
         String formatSetting(String text) {
@@ -48,18 +48,24 @@ public enum BuildHistory {
         }
     };
 
-    /// BuildKit's comment for each step, by which clients recognise its images.
+    /// The comment that BuildKit writes into each history entry, by which clients recognise images built with
+    /// BuildKit.
     public static final String BUILDKIT_COMMENT = "buildkit.dockerfile.v0";
 
-    /// The text for an instruction that changes no file, or creates the working directory.
+    /// Returns the history text for an instruction that changes no file, or only creates the working directory.
     abstract String formatSetting(String text);
 
-    /// @param words the command as the shell receives it
+    /// Returns the history text for a `RUN` instruction.
+    ///
+    /// @param words the command line as passed to the shell
     abstract String formatRun(String words);
 
-    /// @param instruction its text in the Dockerfile
-    /// @param fingerprint the instruction with a hash of its files
+    /// Returns the history text for a `COPY` or `ADD` instruction.
+    ///
+    /// @param instruction the text in the Dockerfile
+    /// @param fingerprint the instruction with a hash of the copied files
     abstract String formatCopy(String instruction, String fingerprint);
 
+    /// Returns the comment field of each history entry.
     abstract String comment();
 }

@@ -12,20 +12,21 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 
-/// A Dockerfile's stages, and which of them the image needs.
+/// The stages of a Dockerfile, and the subset that the target image needs.
 ///
 /// @param before the `ARG` instructions before the first stage
-/// @param arguments their values, and those that every Dockerfile has
-/// @param target index of the stage that becomes the image
-/// @param needed indexes of the stages to build, including the target
+/// @param arguments the values of these global arguments and of the predefined arguments
+/// @param target the index of the stage that becomes the image
+/// @param needed the indexes of the stages to build, including the target
 record BuildPlan(
         List<Instruction> before, Map<String, String> arguments, List<StagePlan> stages, int target, Set<Integer> needed) {
-    /// A stage.
+    /// One parsed stage of a Dockerfile.
     ///
-    /// @param name `stage-0` and so on if it has none
-    /// @param base the image or stage that it begins with, after variables were replaced
-    /// @param platform the platform of its base image; empty if neither the user nor the Dockerfile names one
-    /// @param steps the instructions without `FROM`
+    /// @param name the stage's name; `stage-0` and so on if unnamed
+    /// @param base the base image or stage, after variable expansion
+    /// @param platform the platform of the base image; empty if neither the user nor the Dockerfile sets a
+    ///     platform
+    /// @param steps the instructions after `FROM`
     record StagePlan(
             int index,
             String name,
@@ -34,7 +35,7 @@ record BuildPlan(
             Optional<Platform> platform,
             Instruction from,
             List<Instruction> steps) {
-        /// Number of steps that change files, including `FROM`.
+        /// Returns the number of steps that change files, including `FROM`.
         int fileStepCount() {
             return 1 + (int) steps.stream().filter(StagePlan::makesFiles).count();
         }
@@ -111,20 +112,21 @@ record BuildPlan(
                 .index();
     }
 
+    /// Finds the last stage with this name, ignoring case, among the stages with an index below `before`.
     private static Optional<StagePlan> findByName(List<StagePlan> parts, String name, int before) {
         return parts.subList(0, before).reversed().stream()
                 .filter(part -> part.isNamed() && part.name().equalsIgnoreCase(name))
                 .findFirst();
     }
 
-    /// The stage that a stage begins with; empty if it begins with an image.
+    /// Returns the earlier stage that a stage's `FROM` refers to; empty if the base is an image.
     Optional<StagePlan> baseStage(StagePlan part) {
         return findByName(stages, part.base(), part.index());
     }
 
-    /// The stage that `--from` refers to; empty if it refers to something else.
+    /// Returns the stage that a `--from` value refers to; empty if the value is not a stage.
     ///
-    /// @param before index of the stage that contains `--from`; it can only use earlier stages
+    /// @param before the index of the stage that contains `--from`, which can only use earlier stages
     Optional<StagePlan> sourceStage(String from, int before) throws BuildException {
         return sourceStage(stages, from, before);
     }
@@ -140,7 +142,10 @@ record BuildPlan(
         return Optional.of(parts.get(Integer.parseInt(from)));
     }
 
-    /// The classic builder runs all stages up to the target, so a stage with tests counts even if no other uses it.
+    /// Returns the indexes of the target stage and all transitive dependencies.
+    ///
+    /// The classic builder runs all stages up to the target, so even an unreferenced stage with tests is included
+    /// there.
     private static Set<Integer> findRequiredStages(List<StagePlan> parts, int target, BuildHistory builder) throws BuildException {
         Set<Integer> needed = new TreeSet<>();
         Deque<Integer> open = new ArrayDeque<>(List.of(target));
@@ -165,7 +170,7 @@ record BuildPlan(
         return needed;
     }
 
-    /// The stages and images that a step copies files from.
+    /// Returns the names of the stages and images that a step copies or mounts files from.
     private static List<String> sources(Instruction step) throws BuildException {
         if (step.keyword().equals("RUN")) {
             return RunMounts.sources(step);

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// The platforms of builds, in their usual form: `linux/arm64` without `v8`, `linux/arm/v7` with it.
+/// Parses and normalizes build platforms: `linux/arm64` omits `v8`, whereas `linux/arm/v7` keeps the variant.
 ///
 /// Source: containerd's `platforms` package.
 public final class BuildPlatform {
@@ -26,8 +26,11 @@ public final class BuildPlatform {
 
     private BuildPlatform() {}
 
-    /// @param text `OS`, `ARCHITECTURE` or `OS/ARCHITECTURE[/VARIANT]`
-    /// @return empty for an empty text
+    /// Parses and normalizes a `--platform` value.
+    ///
+    /// @param text the platform as `OS`, `ARCHITECTURE` or `OS/ARCHITECTURE[/VARIANT]`
+    /// @return empty for an empty string
+    /// @throws BuildException if the value is malformed
     public static Optional<Platform> parse(String text) throws BuildException {
         if (text.isEmpty()) {
             return Optional.empty();
@@ -53,7 +56,7 @@ public final class BuildPlatform {
         return Optional.of(whole);
     }
 
-    /// The usual form of an image's platform.
+    /// Returns the platform with the canonical architecture and variant, such as `amd64` for `x86_64`.
     public static Platform normalize(Platform platform) {
         return normalize(platform.os(), platform.architecture(), platform.variant());
     }
@@ -70,7 +73,8 @@ public final class BuildPlatform {
         };
     }
 
-    /// Whether this host seems unable to run the programs of a platform.
+    /// Returns whether the platform's architecture is foreign to this host, and no QEMU or Rosetta emulator is
+    /// found in `binfmt_misc`.
     static boolean lacksEmulator(Platform platform) {
         String architecture = platform.architecture();
         if (architecture.isEmpty()
@@ -86,7 +90,7 @@ public final class BuildPlatform {
         }
     }
 
-    /// The predefined arguments of every Dockerfile.
+    /// Returns the build arguments that every Dockerfile has, such as `TARGETARCH`.
     ///
     /// Source: the Dockerfile reference, "Automatic platform ARGs in the global scope".
     static Map<String, String> predefinedArguments(Platform target, String stage) {

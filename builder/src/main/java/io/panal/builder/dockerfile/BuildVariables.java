@@ -7,12 +7,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// The build arguments of a stage. Only one thread may use them.
+/// Tracks the build arguments of a stage. Not thread-safe.
 ///
-/// If `ARG` and `ENV` have the same name, the later one applies with BuildKit, and `ENV` with the classic builder,
-/// as in Docker 28.5.
+/// If `ARG` and `ENV` set the same name, the later instruction wins with BuildKit, and `ENV` wins with the classic
+/// builder, as in Docker 28.5.
 final class BuildVariables {
-    /// Commands get these arguments even without `ARG`. They do not affect whether a cached result is used.
+    /// The proxy variables that commands receive even without an `ARG`. The values are not part of the cache key.
     static final Set<String> PROXIES = Set.of(
             "HTTP_PROXY",
             "http_proxy",
@@ -30,15 +30,17 @@ final class BuildVariables {
     private final BuildHistory builder;
     private final Map<String, String> arguments = new TreeMap<>();
 
-    /// @param userArguments `--build-arg`
-    /// @param globals arguments from before the first stage
+    /// Creates the variables of a stage that has declared no `ARG` yet.
+    ///
+    /// @param userArguments the `--build-arg` values
+    /// @param globals the arguments declared before the first stage
     BuildVariables(Map<String, String> userArguments, Map<String, String> globals, BuildHistory builder) {
         this.builder = builder;
         this.userArguments = userArguments;
         this.globals = globals;
     }
 
-    /// A name in an `ARG`, with its default value if there is one.
+    /// A variable declared by `ARG`, with an optional default value.
     record Argument(String name, Optional<String> value) {}
 
     static List<Argument> parseArguments(Instruction instruction, Map<String, String> variables) throws BuildException {
@@ -53,6 +55,8 @@ final class BuildVariables {
         return arguments;
     }
 
+    /// Applies an `ARG` instruction. Each value comes from `--build-arg`, else from the default, else from the
+    /// global argument.
     void declare(Instruction instruction, Map<String, String> environment) throws BuildException {
         for (Argument argument : parseArguments(instruction, variables(environment))) {
             Optional.ofNullable(userArguments.get(argument.name()))
@@ -65,23 +69,26 @@ final class BuildVariables {
         }
     }
 
-    /// Removes arguments, because an `ENV` replaces them.
+    /// Removes the build arguments that an `ENV` of the same name overrides.
     void hide(Set<String> names) {
         arguments.keySet().removeAll(names);
     }
 
-    /// All variables that an instruction may use.
+    /// Returns the variables available for expansion in an instruction: the environment, overridden by the build
+    /// arguments.
     Map<String, String> variables(Map<String, String> environment) {
         Map<String, String> variables = new TreeMap<>(environment);
         variables.putAll(arguments);
         return variables;
     }
 
-    /// The arguments that a command gets in addition to the environment, `NAME=value`.
+    /// Returns the declared build arguments as `NAME=value`, which a command receives in addition to the
+    /// environment.
     List<String> declaredPairs() {
         return pairs(arguments);
     }
 
+    /// Returns the proxy variables from `--build-arg` that the stage has not declared, as `NAME=value`.
     List<String> proxies(Map<String, String> environment) {
         Map<String, String> proxies = new TreeMap<>(userArguments);
         proxies.keySet().retainAll(PROXIES);

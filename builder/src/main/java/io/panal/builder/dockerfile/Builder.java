@@ -22,9 +22,10 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
 
-/// Builds an image. The stages run at the same time; a stage waits for another one only if it needs its files.
+/// Builds an image from a Dockerfile. Stages run concurrently, and a stage waits only for the stages whose files
+/// are needed.
 public final class Builder {
-    /// Java cannot load classes where a container's root is the root. Naming them here loads them before.
+    /// Preloads the classes that are used under a container's root directory, where the JVM cannot load classes.
     static final List<Class<?>> PRELOADED_CLASSES = List.of(
             ImagePaths.class,
             ImageFiles.class,
@@ -61,9 +62,9 @@ public final class Builder {
         this.images = new StepImages(environment.containers(), environment.runner().keepsContainers());
     }
 
-    /// Builds a Dockerfile's image.
+    /// Parses, lints and builds a Dockerfile.
     ///
-    /// @return the image of the last stage, or of the requested one
+    /// @return the image of the target stage, by default the last stage
     /// @throws IOException with a message for users
     public static StoredImage run(Build build, Build.Environment environment, Build.ProgressListener listener)
             throws IOException, InterruptedException {
@@ -78,7 +79,7 @@ public final class Builder {
         }
     }
 
-    /// Names of `--build-arg` that no `ARG` of the Dockerfile declares, sorted.
+    /// Returns the sorted names of the `--build-arg` values that no `ARG` of the Dockerfile declares.
     public static List<String> unusedArguments(Build build) throws BuildException {
         Set<String> known =
                 new HashSet<>(BuildPlatform.predefinedArguments(BuildPlatform.NATIVE, "").keySet());
@@ -97,10 +98,10 @@ public final class Builder {
                 .toList();
     }
 
-    /// The text of a context's Dockerfile, which is checked for errors before the build starts.
+    /// Reads the Dockerfile from a build context, and validates the syntax before the build starts.
     ///
-    /// @param context an uncompressed archive
-    /// @throws IOException with a message for users
+    /// @param context an uncompressed tar archive
+    /// @throws IOException with a message for users, if the Dockerfile is missing, empty or invalid
     public static String readDockerfile(Path context, String name) throws IOException {
         try (FileSet files = FileSet.open(context)) {
             String text = readText(
@@ -118,9 +119,10 @@ public final class Builder {
         }
     }
 
-    /// The patterns of files to ignore in a complete context: those of `NAME.dockerignore`. Without that file,
-    /// these are the Dockerfile and `.dockerignore` themselves if the latter excludes them, because clients always
-    /// send both.
+    /// Returns the patterns of files to ignore in an uploaded context, from `NAME.dockerignore`.
+    ///
+    /// Without that file, returns the Dockerfile and `.dockerignore` if excluded by `.dockerignore`, because
+    /// clients always send both.
     ///
     /// @param name the name of the Dockerfile in the context
     public static List<String> readIgnorePatterns(Path context, String name) throws IOException {
@@ -190,7 +192,7 @@ public final class Builder {
         return steps;
     }
 
-    /// Runs a stage. Its failure ends the other stages.
+    /// Runs a stage. The first failure is recorded, and interrupts all other stages.
     private Stage.Result run(Stage stage, ExecutorService scope) throws IOException, InterruptedException {
         try {
             return stage.run();
@@ -205,7 +207,7 @@ public final class Builder {
         }
     }
 
-    /// Waits for a stage and returns its result.
+    /// Waits for a stage and returns the result. If the stage has failed, throws the first failure of the build.
     Stage.Result awaitStage(int index) throws IOException, InterruptedException {
         FutureTask<Stage.Result> stage = stages.get(index);
         if (stage == null) {
@@ -245,14 +247,16 @@ public final class Builder {
                 made.image().orElseThrow(() -> new BuildException("stage %s has no files".formatted(from))));
     }
 
-    /// Files that are not from the main context.
+    /// The origin of the files that a `--from` selects instead of the main context.
     sealed interface Source {
+        /// The tar archive of a named build context.
         record Archive(Path archive) implements Source {}
 
+        /// The file system of an image or of an earlier stage.
         record Image(StoredImage image) implements Source {}
     }
 
-    /// The replacement for an image or stage by `--build-context`.
+    /// Returns the `--build-context` that overrides the image or stage with this name, if any.
     Optional<Build.Context> findNamedContext(String name) {
         String brief = name.toLowerCase(Locale.ROOT).replaceFirst("^docker\\.io/(library/)?", "");
         List<String> spellings = new ArrayList<>(List.of(name, brief, brief.replaceFirst(":latest$", "")));

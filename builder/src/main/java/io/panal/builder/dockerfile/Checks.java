@@ -9,12 +9,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Finds probable mistakes in a Dockerfile.
+/// Lints a Dockerfile for probable mistakes.
 ///
-/// Source: Docker's build checks. The names and messages are those of Docker 28.5.
+/// Source: Docker's build checks. The rule names and messages match Docker 28.5.
 record Checks(List<Violation> found, String directive) {
     private static final Set<String> ONCE_PER_STAGE = Set.of("CMD", "ENTRYPOINT", "HEALTHCHECK");
 
+    /// A violation of a lint rule, with the message and the Dockerfile line.
     private record Violation(String rule, String text, int line) {}
 
     static Checks of(Dockerfile.ParseResult read, BuildPlan plan) {
@@ -108,14 +109,15 @@ record Checks(List<Violation> found, String directive) {
         }
     }
 
-    /// The build argument `BUILDKIT_DOCKERFILE_CHECK` takes the place of `# check=`.
+    /// Returns a copy in which the build argument `BUILDKIT_DOCKERFILE_CHECK`, if set, overrides the `# check=`
+    /// directive.
     Checks withArguments(Map<String, String> arguments) {
         return new Checks(found, arguments.getOrDefault("BUILDKIT_DOCKERFILE_CHECK", directive));
     }
 
-    /// Reports the mistakes, except those of the rules in `# check=skip=...`.
+    /// Reports the violations as warnings, except for the rules in `# check=skip=...`.
     ///
-    /// @throws BuildException if there are any and the Dockerfile contains `# check=error=true`
+    /// @throws BuildException if a violation is reported and the Dockerfile contains `# check=error=true`
     void report(Build.ProgressListener listener) throws BuildException {
         Set<String> skipped = new HashSet<>(List.of(directiveOption("skip").split("\\s*,\\s*")));
         Set<String> broken = new TreeSet<>();

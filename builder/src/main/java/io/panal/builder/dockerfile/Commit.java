@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/// Creates an image from a container or from an archive, without a Dockerfile.
+/// Creates an image from a container (`docker commit`) or from an archive (`docker import`), without a Dockerfile.
 ///
-/// @param changes instructions of a Dockerfile that change no files
+/// @param changes the Dockerfile instructions to apply, which must not change files
 /// @param names the names for the image in the store
 public record Commit(String comment, String author, List<String> changes, List<String> names) {
     private static final Set<String> ALLOWED_INSTRUCTIONS = Set.of(
@@ -34,7 +34,7 @@ public record Commit(String comment, String author, List<String> changes, List<S
 
     /// Creates an image from a container's files and settings.
     ///
-    /// @param settings later settings win; empty fields change nothing
+    /// @param settings the settings to apply; later entries win, and empty fields change nothing
     public StoredImage fromContainer(Containers containers, Container container, List<ContainerConfig> settings)
             throws IOException {
         // The image's name may belong to another image now.
@@ -51,9 +51,9 @@ public record Commit(String comment, String author, List<String> changes, List<S
         }
     }
 
-    /// Creates an image from an uncompressed archive.
+    /// Creates a single-layer image from an uncompressed tar archive.
     ///
-    /// @param platform the platform of the programs in it
+    /// @param platform the platform of the programs in the archive
     public StoredImage fromArchive(Containers containers, Path archive, Platform platform) throws IOException {
         ImageDraft draft = ImageDraft.scratch();
         draft.setPlatform(platform);

@@ -19,18 +19,21 @@ import java.util.Optional;
 /// The files that a `COPY` or `ADD` writes into a layer.
 ///
 /// @param sources the sources, in the order of copying
+/// @param manner the destination, owner, permissions and exclusions
 record CopiedFiles(List<Source> sources, CopyOptions manner) {
     /// A file or directory to copy.
     ///
-    /// @param path the path in its file set, after links were followed
-    /// @param name relative to the destination; empty if a directory's content goes into the destination itself
-    /// @param unpacks whether to unpack it if it is an archive
+    /// @param path the path in the file set, with symlinks resolved
+    /// @param name the path relative to the destination; empty to copy a directory's content directly into the
+    ///     destination
+    /// @param unpacks whether a tar archive is extracted instead of copied
     record Source(FileSet files, String path, String name, boolean unpacks) {
         boolean isDirectory() {
             return files.isDirectory(path);
         }
 
-        /// The files of a directory by their relative paths. A single file has the empty path.
+        /// Returns the source's files that are not excluded, keyed by relative path. A single file has the
+        /// empty path.
         private Map<String, FileSet.IndexedEntry> listFiles(Globs.Exclusions excluded) {
             Map<String, FileSet.IndexedEntry> tree = files.listBelow(path);
             tree.keySet().removeIf(excluded::excludes);
@@ -41,16 +44,17 @@ record CopiedFiles(List<Source> sources, CopyOptions manner) {
         }
     }
 
-    /// Where and how files are copied.
+    /// The destination and flags of a `COPY` or `ADD`.
     ///
-    /// @param destination an absolute path; it ends with a slash if it must be a directory
-    /// @param chown `user[:group]`; empty for root
-    /// @param excluded patterns for paths relative to the copied directories
-    /// @param keepsOwners whether files keep their owners, as those of another stage do
+    /// @param destination an absolute path, with a trailing slash if a directory is required
+    /// @param chown the owner as `user[:group]`; empty for root
+    /// @param excluded the exclusion patterns, relative to the copied directories
+    /// @param keepsOwners whether the original owners are preserved, as for files of another stage
     record CopyOptions(
             String destination, String chown, Permissions chmod, Globs.Exclusions excluded, boolean keepsOwners) {}
 
-    /// A hash of the files and their attributes, except their times.
+    /// Returns a SHA-256 hash of the files' names, contents and attributes, for the cache key. Timestamps are
+    /// ignored.
     String fingerprint() throws IOException {
         MessageDigest hash = Hashes.sha256();
         for (Source source : sources) {
@@ -82,7 +86,8 @@ record CopiedFiles(List<Source> sources, CopyOptions manner) {
         return entry.kind() == TarEntry.Kind.FILE || entry.kind() == TarEntry.Kind.HARD_LINK;
     }
 
-    /// Writes the layer. The calling thread's root must be that of the previous image.
+    /// Writes the copied files into a layer. The calling thread's root directory must be the root of the previous
+    /// image.
     ///
     /// @param archives the result of [#openArchives]
     void write(TarWriter layer, AddedArchives archives) throws IOException {
@@ -130,9 +135,13 @@ record CopiedFiles(List<Source> sources, CopyOptions manner) {
         }
     }
 
-    /// The layer that is being written.
+    /// Writes copied files into a layer, applying `--chown` and `--chmod`.
+    ///
+    /// @param places the resolver for symlinks in the image's paths
+    /// @param owner the new owner; empty to keep each file's owner
     record LayerWriter(TarWriter layer, ImagePaths places, Optional<TarEntry.Owner> owner, Permissions chmod) {
-        /// Adds a directory that is not among the copied files, unless it exists.
+        /// Adds an implied parent directory to the layer, unless the image or the layer already has the
+        /// directory.
         void ensureDirectory(String path) throws IOException {
             if (!path.isEmpty() && !Files.isDirectory(FileNames.path(path)) && places.markCreated(path)) {
                 TarEntry.Owner newOwner = owner.orElse(TarEntry.Owner.ROOT);
@@ -144,7 +153,7 @@ record CopiedFiles(List<Source> sources, CopyOptions manner) {
             TarEntry source = files.standaloneEntry(file);
             TarEntry entry = chmod.applyTo(owner.map(source::withOwner).orElse(source));
             Path there = FileNames.path(target);
-            // The link must remain, because a new directory would hide the files of the one that it leads to.
+            // Keep the symlink: a new directory would hide the files of the link's target.
             if (entry.kind() == TarEntry.Kind.DIRECTORY && Files.isSymbolicLink(there) && Files.isDirectory(there)) {
                 return;
             }
@@ -155,7 +164,7 @@ record CopiedFiles(List<Source> sources, CopyOptions manner) {
         }
     }
 
-    /// Opens the archives to unpack.
+    /// Opens the sources that are tar archives to be extracted. The caller must close the result.
     AddedArchives openArchives() throws IOException {
         var archives = new AddedArchives();
         try {

@@ -11,10 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Collects the sources of a `COPY` or `ADD` from the context, other images, here-documents and the network. Only
-/// one thread may use it.
+/// Collects the sources of a `COPY` or `ADD` from the context, other images, here-documents and the network. Not
+/// thread-safe.
 ///
-/// Downloaded files are in a temporary directory until it is closed.
+/// Downloaded files stay in a temporary directory until this object is closed.
 final class CopySources implements AutoCloseable {
     private final Instruction instruction;
     private final Path scratch;
@@ -31,7 +31,7 @@ final class CopySources implements AutoCloseable {
         return List.copyOf(sources);
     }
 
-    /// Creates a temporary file, which is deleted when this is closed.
+    /// Creates a temporary file, which is deleted when this object is closed.
     Path createTemporaryFile() throws IOException {
         Path file = Files.createTempFile(scratch, "fetched-", "");
         temporaryFiles.add(file);
@@ -70,7 +70,7 @@ final class CopySources implements AutoCloseable {
         return files.isDirectory(real) ? "" : path.substring(path.lastIndexOf('/') + 1);
     }
 
-    /// Adds a here-document.
+    /// Adds a here-document as a source file with this name and content.
     void add(String name, String text) throws IOException {
         byte[] content = text.getBytes(StandardCharsets.UTF_8);
         Path file = createTemporaryFile();
@@ -79,9 +79,9 @@ final class CopySources implements AutoCloseable {
         addSingleFile(file, TarEntry.file(name, 0644, TarEntry.Owner.ROOT, Instant.now(), content.length), false);
     }
 
-    /// Downloads a git repository or a file.
+    /// Downloads a git repository or a file as a source.
     ///
-    /// @param secrets provides the client's ssh agent
+    /// @param secrets the provider of the client's SSH agent
     void fetch(String address, Build.SecretProvider secrets) throws IOException, InterruptedException {
         Optional<Repositories.Address> repository = Repositories.parseAddress(address);
         if (repository.isPresent()) {

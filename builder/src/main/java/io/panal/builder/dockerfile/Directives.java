@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 
 /// The parser directives at the beginning of a Dockerfile: `# syntax=`, `# escape=`, `# check=`.
 ///
-/// Source: the Dockerfile reference, "Parser directives". They end at the first other line.
+/// The directives end at the first other line. Source: the Dockerfile reference, "Parser directives".
 record Directives(char escape, String check) {
     private static final Pattern DIRECTIVE = Pattern.compile("#\\s*([a-zA-Z][a-zA-Z0-9]*)\\s*=\\s*(.+?)\\s*");
     private static final Pattern SUPPORTED_SYNTAX =

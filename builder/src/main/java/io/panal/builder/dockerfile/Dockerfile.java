@@ -14,9 +14,9 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Reads a Dockerfile. Only one thread may use it.
+/// Parses a Dockerfile into instructions. Not thread-safe.
 ///
-/// Source: the Dockerfile reference (docker/dockerfile 1.x). The messages are those of Docker 28.5.
+/// Source: the Dockerfile reference (docker/dockerfile 1.x). The error messages match Docker 28.5.
 final class Dockerfile {
     private static final Set<String> KEYWORDS = Set.of(
             "ADD",
@@ -37,7 +37,7 @@ final class Dockerfile {
             "USER",
             "VOLUME",
             "WORKDIR");
-    /// Instructions whose arguments may be a JSON list.
+    /// The instructions whose arguments may be a JSON array.
     private static final Set<String> JSON_FORM_KEYWORDS =
             Set.of("ADD", "CMD", "COPY", "ENTRYPOINT", "HEALTHCHECK", "RUN", "SHELL", "VOLUME");
     private static final Pattern HEREDOC_INSTRUCTION =
@@ -56,7 +56,9 @@ final class Dockerfile {
         this.directives = directives;
     }
 
-    /// @param emptyContinuationLines lines of instructions that continue after an empty line; the first line is 1
+    /// A parsed Dockerfile.
+    ///
+    /// @param emptyContinuationLines the 1-based lines of instructions that continue after an empty line
     record ParseResult(Directives directives, List<Instruction> instructions, List<Integer> emptyContinuationLines) {}
 
     static List<Instruction> parse(String text) throws BuildException {
@@ -128,17 +130,20 @@ final class Dockerfile {
         return documents;
     }
 
-    /// Reads an instruction that is not from a Dockerfile.
+    /// Parses a single instruction that does not come from a Dockerfile, and so has no line number.
     static Instruction parseInstruction(String text) throws BuildException {
         return parseInstruction(text, new TextBudget());
     }
 
-    /// As [#parseInstruction(String)], for one of several.
+    /// Parses a single instruction from outside a Dockerfile, charging a text budget that several instructions
+    /// share.
     static Instruction parseInstruction(String text, TextBudget budget) throws BuildException {
         return parseInstruction(Location.NONE, text, List.of(), budget);
     }
 
-    /// @param text the instruction on one line
+    /// Parses and validates the keyword, flags and arguments of an instruction.
+    ///
+    /// @param text the instruction, joined into one line
     static Instruction parseInstruction(Location place, String text, List<Document> documents, TextBudget budget)
             throws BuildException {
         budget.spend(4, text.length());

@@ -8,7 +8,7 @@ import java.time.Duration;
 
 /// Limits the size and duration of one download of a build, because a server could send without end.
 final class DownloadLimit {
-    /// The longest time without new bytes.
+    /// The longest time that a download may receive no data.
     static final Duration IDLE_TIMEOUT = Duration.ofMinutes(1);
 
     private static final long DOWNLOAD_BYTES_MAX = 20L << 30;
@@ -27,12 +27,14 @@ final class DownloadLimit {
         this.deadline = Deadline.after(timeout);
     }
 
-    /// The default limits; the time starts now.
+    /// Returns the default limits for a download that starts now: 20 GiB and one hour.
     static DownloadLimit of(String address) {
         return new DownloadLimit(address, DOWNLOAD_BYTES_MAX, TIMEOUT);
     }
 
-    /// @param bytes number of bytes so far
+    /// Fails the download if the size limit or the deadline is exceeded.
+    ///
+    /// @param bytes the number of bytes received so far
     void check(long bytes) throws BuildException {
         if (bytes > maxBytes) {
             throw new BuildException(
@@ -44,7 +46,9 @@ final class DownloadLimit {
         }
     }
 
-    /// @param file the file or directory to write to
+    /// Fails the download if the disk has less than 1 GiB free.
+    ///
+    /// @param file the file or directory being written
     void checkFreeSpace(Path file) throws IOException {
         if (Files.getFileStore(file).getUsableSpace() < FREE_DISK_BYTES_MIN) {
             throw new BuildException("%s does not fit on this host's disk: a build leaves at least %d MiB free"

@@ -21,7 +21,7 @@ import java.util.HexFormat;
 import java.util.Objects;
 import java.util.Optional;
 
-/// Downloads files for `ADD`, and contexts.
+/// Downloads files over HTTP(S), for `ADD` and for remote build contexts.
 final class Downloads {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(30);
     private static final int REDIRECTS_MAX = 10;
@@ -31,15 +31,20 @@ final class Downloads {
 
     private Downloads() {}
 
-    /// @param name the last part of the address
-    /// @param modified the server's time; without one, the beginning of 1970, so that a cached result can be used
+    /// The metadata of a downloaded file.
+    ///
+    /// @param name the last segment of the URL's path
+    /// @param modified the server's `Last-Modified` time, or else the Unix epoch, so that a cached result can be
+    ///     used
     record Download(String name, Instant modified) {}
 
     static boolean isHttpUrl(String word) {
         return word.matches("https?://.*");
     }
 
-    /// @param checksum `sha256:` and 64 hexadecimal digits; empty to accept any content
+    /// Downloads a URL into a file within the default limits, and verifies the checksum.
+    ///
+    /// @param checksum the expected digest, `sha256:` and 64 hexadecimal digits; empty to accept any content
     static Download fetch(String address, String checksum, Path file) throws IOException, InterruptedException {
         return fetch(address, checksum, file, DownloadLimit.of(address));
     }
@@ -82,7 +87,7 @@ final class Downloads {
         }
     }
 
-    /// Follows redirects, but from HTTPS to HTTP only if a checksum protects the content.
+    /// Sends a GET request and follows redirects, but from HTTPS to HTTP only if a checksum protects the content.
     private static HttpResponse<InputStream> sendFollowingRedirects(WebClient client, URI first, boolean hasChecksum)
             throws IOException, InterruptedException {
         URI uri = first;
@@ -107,7 +112,7 @@ final class Downloads {
         }
     }
 
-    /// @return the SHA-256 of the bytes
+    /// Copies a stream into a file within the download limits, and returns the hexadecimal SHA-256 of the bytes.
     static String write(InputStream body, Path file, DownloadLimit limit) throws IOException {
         MessageDigest hash = Hashes.sha256();
         try (var out = Files.newOutputStream(file)) {

@@ -19,8 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// The files of an archive, by path. They are not unpacked, so no path in the archive can lead to a file of the
-/// host.
+/// Indexes the files of a tar archive by path. Nothing is extracted, so no path in the archive can reach a file of
+/// the host.
 final class FileSet implements AutoCloseable {
     private static final int SYMLINK_HOPS_MAX = 40;
 
@@ -28,8 +28,11 @@ final class FileSet implements AutoCloseable {
     private final ListBudget budget = new ListBudget();
     private final TreeMap<String, IndexedEntry> files = new TreeMap<>();
 
-    /// @param entry shares its name with the set's key, and its owner with the file before, to save memory
-    /// @param offset the offset of the file's content in the archive
+    /// A tar entry and the location of the entry's content.
+    ///
+    /// @param entry the header; to save memory, the name is shared with the index key and the owner with the
+    ///     previous file
+    /// @param offset the byte offset of the content in the archive
     record IndexedEntry(TarEntry entry, long offset) {}
 
     private FileSet(FileChannel channel) {
@@ -56,9 +59,9 @@ final class FileSet implements AutoCloseable {
         return set;
     }
 
-    /// A set with a single file.
+    /// Returns a set that contains one plain file instead of an archive's entries.
     ///
-    /// @param entry name and attributes of the file
+    /// @param entry the name and attributes of the file
     static FileSet single(Path file, TarEntry entry) throws IOException {
         FileSet set = new FileSet(FileChannel.open(file));
         set.files.put(FileNames.clean(entry.name()), new IndexedEntry(entry, 0));
@@ -72,12 +75,12 @@ final class FileSet implements AutoCloseable {
                         && (file.getValue().entry().kind() != TarEntry.Kind.DIRECTORY || !ignored.hasNegation()));
     }
 
-    /// Finds a file by path, and follows links inside the archive.
+    /// Finds a file by path, following symlinks inside the archive.
     Optional<IndexedEntry> find(String path) {
         return resolve(FileNames.clean(path), 0).map(files::get);
     }
 
-    /// The path after links were followed; empty if there is no such file.
+    /// Resolves the symlinks in a path; returns empty if there is no such file.
     Optional<String> resolve(String path) {
         return resolve(FileNames.clean(path), 0);
     }
@@ -107,7 +110,7 @@ final class FileSet implements AutoCloseable {
         return placed == null || placed.entry().kind() == TarEntry.Kind.DIRECTORY;
     }
 
-    /// All files below a directory, by relative path.
+    /// Returns all files below a directory, recursively, keyed by relative path.
     Map<String, IndexedEntry> listBelow(String directory) {
         String prefix = directory.isEmpty() ? "" : directory + "/";
         Map<String, IndexedEntry> below = new TreeMap<>();
@@ -122,7 +125,7 @@ final class FileSet implements AutoCloseable {
         return below;
     }
 
-    /// The paths that a pattern matches. A path without wildcards matches itself.
+    /// Returns the paths that match a glob pattern. A path without wildcards is returned if the file exists.
     List<String> findMatches(String pattern) throws BuildException {
         String cleaned = FileNames.clean(pattern);
         if (!Globs.isPattern(cleaned)) {
@@ -134,7 +137,7 @@ final class FileSet implements AutoCloseable {
                 .toList();
     }
 
-    /// The content of a file. A hard link has the content of its target.
+    /// Opens the content of a file, or of the target for a hard link.
     InputStream content(IndexedEntry placed) throws IOException {
         IndexedEntry real = placed.entry().kind() == TarEntry.Kind.HARD_LINK
                 ? Optional.ofNullable(files.get(FileNames.clean(placed.entry().link())))
@@ -144,7 +147,7 @@ final class FileSet implements AutoCloseable {
         return new Slice(channel, real.offset(), real.entry().sizeBytes());
     }
 
-    /// The entry of a file for another archive, where a hard link becomes a file of its own.
+    /// Returns a file's header for use in another archive, converting a hard link to a regular file.
     TarEntry standaloneEntry(IndexedEntry placed) {
         TarEntry entry = placed.entry();
         if (entry.kind() != TarEntry.Kind.HARD_LINK) {
@@ -157,7 +160,7 @@ final class FileSet implements AutoCloseable {
                 .withCapabilities(capabilities);
     }
 
-    /// The size of a file. A hard link has the size of its target.
+    /// Returns the size in bytes of a file, or of the target for a hard link.
     long size(IndexedEntry placed) {
         IndexedEntry target = files.get(FileNames.clean(placed.entry().link()));
         return placed.entry().kind() == TarEntry.Kind.HARD_LINK && target != null
@@ -181,8 +184,8 @@ final class FileSet implements AutoCloseable {
         channel.close();
     }
 
-    /// Reads a part of a file without changing the channel's position, so that several can be read at the same
-    /// time.
+    /// Reads a byte range of a file without changing the channel's position, so that several ranges can be read
+    /// concurrently.
     static final class Slice extends BlockInput {
         private final FileChannel channel;
         private long position;

@@ -8,13 +8,17 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
-/// The flags of an instruction, `--name=value`, which precede its arguments.
+/// The `--name=value` flags that precede the arguments of a Dockerfile instruction.
 ///
 /// @param rest the text after the flags
 record Flags(Map<String, List<String>> values, String rest) {
+    /// The type of a flag's value.
     private enum Kind {
+        /// A string flag that may appear once.
         TEXT,
+        /// A string flag that may be repeated.
         TEXTS,
+        /// A boolean flag, which is true without a value.
         SWITCH
     }
 
@@ -67,7 +71,7 @@ record Flags(Map<String, List<String>> values, String rest) {
         return new Flags(values, rest);
     }
 
-    /// The end of a word whose quotes may contain spaces.
+    /// Returns the index after the first word, which may contain quoted or escaped spaces.
     private static int findWordEnd(String text, char escape) {
         char quote = 0;
         for (int i = 0; i < text.length(); i++) {

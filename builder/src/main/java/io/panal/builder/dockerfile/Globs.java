@@ -5,7 +5,7 @@ import io.panal.images.archive.FileNames;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Lists of patterns.
+/// Compiles glob patterns for builds, reporting malformed patterns as a [BuildException].
 final class Globs {
     private Globs() {}
 
@@ -29,13 +29,16 @@ final class Globs {
         return text.matches("(?s).*[*?\\[].*");
     }
 
-    /// The patterns of a `.dockerignore`. The last pattern that matches a path, or a directory above it, decides;
-    /// one with `!` includes the path again.
+    /// The patterns of a `.dockerignore`. The last pattern that matches a path or a parent directory wins; a
+    /// pattern with `!` includes the path again.
     ///
     /// Source: the reference of `.dockerignore`.
     record Exclusions(List<Rule> rules) {
         static final Exclusions NONE = new Exclusions(List.of());
 
+        /// One line of a `.dockerignore`.
+        ///
+        /// @param leavesOut whether matching paths are excluded; false for a `!` pattern
         private record Rule(Glob pattern, boolean leavesOut) {}
 
         static Exclusions of(List<String> lines) throws BuildException {
@@ -62,7 +65,7 @@ final class Globs {
             return out;
         }
 
-        /// Whether a pattern may include an excluded file again.
+        /// Returns whether any `!` pattern may include an excluded file again.
         boolean hasNegation() {
             return rules.stream().anyMatch(rule -> !rule.leavesOut());
         }

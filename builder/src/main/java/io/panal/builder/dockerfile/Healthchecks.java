@@ -7,7 +7,7 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Reads `HEALTHCHECK`.
+/// Parses a `HEALTHCHECK` instruction into the JSON of an image configuration.
 final class Healthchecks {
 
     private Healthchecks() {}

@@ -17,9 +17,9 @@ final class HereDocuments {
 
     private HereDocuments() {}
 
-    /// A here-document whose lines are not read yet.
+    /// The `<<NAME` marker that opens a here-document, before the content is read.
     record Marker(String name, boolean expandsVariables, boolean stripsTabs) {
-        /// Whether a line ends the document.
+        /// Returns whether a line ends the here-document.
         boolean isTerminator(String line) {
             return (stripsTabs ? line.replaceFirst("^\t+", "") : line).equals(name);
         }
@@ -30,7 +30,7 @@ final class HereDocuments {
         }
     }
 
-    /// The here-document that a word refers to; empty for any other word.
+    /// Parses a word such as `<<EOF`; returns empty if the word opens no here-document.
     static Optional<Marker> parseMarker(String word) throws BuildException {
         Matcher named = MARKER.matcher(word);
         if (!named.matches()) {
@@ -43,7 +43,7 @@ final class HereDocuments {
                         name, name.equals(named.group(2)), !named.group(1).isEmpty()));
     }
 
-    /// All here-documents in a line, in order.
+    /// Returns all here-document markers in a line, in order.
     static List<Marker> of(String line) throws BuildException {
         List<Marker> found = new ArrayList<>();
         if (line.contains("<<")) {
@@ -54,7 +54,7 @@ final class HereDocuments {
         return found;
     }
 
-    /// Splits a line into words with their quotes, because `"<<EOF"` is not a here-document.
+    /// Splits a line into words and keeps the quotes, because `"<<EOF"` is not a here-document.
     private static List<String> splitKeepingQuotes(String line) {
         List<String> words = new ArrayList<>();
         StringBuilder word = new StringBuilder();

@@ -15,7 +15,7 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/// An image's configuration while a build changes it. Only one thread may use it.
+/// The mutable OCI configuration of an image under construction. Not thread-safe.
 final class ImageDraft {
     private static final List<String> DEFAULT_SHELL = List.of("/bin/sh", "-c");
     private static final String DEFAULT_PATH = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
@@ -26,14 +26,14 @@ final class ImageDraft {
         this.document = document;
     }
 
-    /// Begins with an image's configuration.
+    /// Returns a draft that starts from a stored image's configuration.
     static ImageDraft of(ImageStore store, StoredImage image) throws ContainersException {
         return ConfigurationDocument.read(store.readConfigurationJson(image)) instanceof ObjectNode known
                 ? new ImageDraft(known)
                 : scratch();
     }
 
-    /// Begins as `FROM scratch` does.
+    /// Returns the draft for `FROM scratch`: this host's architecture and the default `PATH`.
     static ImageDraft scratch() {
         ObjectNode document = JsonNodeFactory.instance.objectNode();
         document.put("architecture", BuildPlatform.NATIVE.architecture());
@@ -51,12 +51,12 @@ final class ImageDraft {
         platform.writeTo(document);
     }
 
-    /// A copy that can be changed independently.
+    /// Returns a deep copy that can be changed independently.
     ImageDraft copy() {
         return new ImageDraft(document.deepCopy());
     }
 
-    /// The part with the defaults for containers.
+    /// Returns the `config` object, which holds the image's defaults for containers.
     private ObjectNode config() {
         return document.withObjectProperty("config");
     }
@@ -94,7 +94,7 @@ final class ImageDraft {
         config().set(key, value);
     }
 
-    /// Replaces the fields of an object for which `fields` has a value other than zero or an empty list.
+    /// Merges `fields` into the config object under `key`, skipping values that are zero or an empty list.
     void merge(String key, JsonNode fields) {
         for (Map.Entry<String, JsonNode> field : fields.properties()) {
             if (!field.getValue().isEmpty() || field.getValue().asLong(0) != 0) {
@@ -147,7 +147,7 @@ final class ImageDraft {
     /// Adds a step to the image's history.
     ///
     /// @param createdBy the text that `docker history` shows
-    /// @param empty whether it changed no files
+    /// @param empty whether the step changed no files
     void addHistoryEntry(String createdBy, String comment, boolean empty, Instant now) {
         document.put("created", now.toString());
         ObjectNode step = document.withArrayProperty("history").addObject();
@@ -161,7 +161,7 @@ final class ImageDraft {
         }
     }
 
-    /// The whole configuration, without layers. The import adds them.
+    /// Returns the whole JSON configuration, without the layers, which the image import adds.
     ObjectNode document() {
         return document;
     }

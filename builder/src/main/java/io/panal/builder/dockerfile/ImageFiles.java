@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeSet;
 
-/// Copies files out of an image. The calling thread's root must be that of the image.
+/// Copies files out of an image. The calling thread's root directory must be the image's root.
 final class ImageFiles {
     private ImageFiles() {}
 

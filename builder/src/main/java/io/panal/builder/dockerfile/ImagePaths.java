@@ -11,9 +11,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Follows links in an image's paths. The calling thread's root must be that of the image.
+/// Resolves symlinks in an image's paths. The calling thread's root directory must be the image's root.
 ///
-/// If `/bin` is a link, a layer must not contain `/bin/x`, because a directory would then replace the link.
+/// If `/bin` is a symlink, a layer must not contain `/bin/x`, because a directory would then replace the symlink.
 final class ImagePaths {
 
     private static final int SYMLINK_HOPS_MAX = 40;
@@ -21,24 +21,25 @@ final class ImagePaths {
 
     private final Set<String> createdPaths = new HashSet<>();
 
-    /// The files of one directory mostly follow each other.
+    /// The most recently resolved directory, cached because the files of a directory mostly arrive together.
     private Path cachedDirectory = Path.of("/");
 
     private Path cachedRealPath = cachedDirectory;
 
-    /// Whether this is the first call for a path.
+    /// Records that the layer creates a path, and returns false if the path was already recorded.
     boolean markCreated(String path) {
         return createdPaths.add(path);
     }
 
-    /// The path after links of its directories were followed, but not the last part.
+    /// Resolves the symlinks in a path's parent directories, but not in the last component.
     String resolveParent(String path) throws IOException {
         Path whole = FileNames.path(path).normalize();
         Path parent = whole.getParent();
         return FileNames.text(parent == null ? whole : resolveCached(parent).resolve(whole.getFileName()));
     }
 
-    /// The path after all links were followed, without a slash at its end.
+    /// Resolves all symlinks in a directory path. The result has no trailing slash, so the root is the empty
+    /// string.
     String resolveDirectory(String path) throws IOException {
         String real = FileNames.text(resolveCached(FileNames.path(path).normalize()));
         return real.equals("/") ? "" : real;
@@ -52,7 +53,7 @@ final class ImagePaths {
         return cachedRealPath;
     }
 
-    /// Also follows a link whose target does not exist yet, as Docker does.
+    /// Resolves all symlinks in a path, including a dangling symlink, as Docker does.
     private static Path resolveSymlinks(Path path, int links) throws IOException {
         if (links > SYMLINK_HOPS_MAX || path.toString().length() > PATH_LENGTH_MAX) {
             throw new BuildException("a path in the image is too long, or has too many levels of symbolic links");
@@ -70,7 +71,9 @@ final class ImagePaths {
         return done;
     }
 
-    /// @param text `user[:group]`, names or numbers; empty for root. A number alone is also the group
+    /// Resolves a `--chown` value to a UID and GID, using the image's accounts.
+    ///
+    /// @param text the owner as `user[:group]`, with names or numbers; empty for root. A UID alone is also the GID
     TarEntry.Owner resolveOwner(String text) throws IOException {
         if (text.isEmpty()) {
             return TarEntry.Owner.ROOT;

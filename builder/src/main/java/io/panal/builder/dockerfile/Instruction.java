@@ -5,16 +5,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// An instruction of a Dockerfile.
+/// A parsed instruction of a Dockerfile.
 ///
-/// @param place where it is in the Dockerfile
+/// @param place the location in the Dockerfile
 /// @param text the whole instruction on one line
-/// @param keyword its name in upper case
-/// @param flags values of `--name=value`, in order; a flag without value has an empty one
+/// @param keyword the instruction's name in upper case
+/// @param flags the values of each `--name=value`, in order; a switch without a value has `true`
 /// @param rest the text after the flags
-/// @param jsonArguments the rest as a list of words, if it is in JSON form
-/// @param documents here-documents, in the order of their names
-/// @param budget one budget for all instructions of a build
+/// @param jsonArguments the arguments, if written in JSON form
+/// @param documents the here-documents, in the order of the markers
+/// @param budget the text budget shared by all instructions of a build
 record Instruction(
         Location place,
         String text,
@@ -24,18 +24,20 @@ record Instruction(
         Optional<List<String>> jsonArguments,
         List<Document> documents,
         TextBudget budget) {
-    /// @param first its first line; the first of the Dockerfile is 1, and zero means that it is not from a
-    ///     Dockerfile
-    /// @param last its last line, including here-documents
-    /// @param escape the escape character
+    /// The lines of an instruction in the Dockerfile.
+    ///
+    /// @param first the 1-based first line; zero if the instruction is not from a Dockerfile
+    /// @param last the last line, including here-documents
+    /// @param escape the Dockerfile's escape character
     record Location(int first, int last, char escape) {
         static final Location NONE = new Location(0, 0, '\\');
     }
 
-    /// A here-document.
+    /// A here-document of an instruction.
     ///
-    /// @param expandsVariables whether variables in it are replaced, which is so if its name has no quotes
-    /// @param text its lines, without leading tabs for `<<-`
+    /// @param expandsVariables whether variables in the text are expanded, which is the case if the name is
+    ///     unquoted
+    /// @param text the content, without leading tabs for `<<-`
     record Document(String name, boolean expandsVariables, String text) {}
 
     int line() {
@@ -46,7 +48,7 @@ record Instruction(
         return new BuildException("dockerfile parse error on line %d: %s".formatted(line(), reason)).at(place);
     }
 
-    /// The value of a flag that may be given once; empty if it is missing.
+    /// Returns the value of a non-repeatable flag, or an empty string if absent.
     String flag(String name) {
         List<String> values = flags.getOrDefault(name, List.of());
         return values.isEmpty() ? "" : values.getLast();
@@ -56,12 +58,12 @@ record Instruction(
         return flags.containsKey(name) && !flag(name).equals("false");
     }
 
-    /// Splits the arguments into words.
+    /// Splits the arguments into words, removing quotes and expanding variables.
     List<String> split(Map<String, String> variables) throws BuildException {
         return WordSplitter.split(rest, variables, place.escape(), budget);
     }
 
-    /// The words of its JSON list, or else of its text, with variables filled in.
+    /// Returns the arguments with variables expanded, from either the JSON form or the shell form.
     List<String> words(Map<String, String> variables) throws BuildException {
         if (jsonArguments().isEmpty()) {
             return split(variables);
@@ -73,7 +75,7 @@ record Instruction(
         return filled;
     }
 
-    /// Replaces variables in a part of the instruction.
+    /// Expands variables and removes quotes in a part of the instruction.
     String expand(String part, Map<String, String> variables) throws BuildException {
         return WordSplitter.expand(part, variables, place.escape(), budget);
     }

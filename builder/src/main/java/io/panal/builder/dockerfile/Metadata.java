@@ -11,12 +11,11 @@ import java.util.stream.Collectors;
 
 /// Applies instructions that change an image's configuration, but no files.
 final class Metadata {
-    /// An `ENTRYPOINT` removes the command of the base image, but not a `CMD` of this Dockerfile.
+    /// Records whether this stage has a `CMD`. An `ENTRYPOINT` clears the base image's command, but not a `CMD` of
+    /// this Dockerfile.
     private boolean hasCommand;
 
-    /// Applies an instruction.
-    ///
-    /// @return the text for `docker history`
+    /// Applies an instruction to the image configuration, and returns the text for `docker history`.
     String apply(Instruction instruction, ImageDraft draft, Map<String, String> variables) throws BuildException {
         return switch (instruction.keyword()) {
             case "ENV" -> {
@@ -97,7 +96,8 @@ final class Metadata {
         };
     }
 
-    /// Docker also accepts the form of `--publish` here, and ignores the host's part.
+    /// Adds the port or port range of an `EXPOSE` argument to the image. Like Docker, accepts the `--publish`
+    /// syntax and ignores the host part.
     private static void expose(String text, ImageDraft draft, TextBudget budget) throws BuildException {
         String port = text.substring(text.lastIndexOf(':') + 1);
         ExposedPorts.Range range =
@@ -111,12 +111,12 @@ final class Metadata {
         }
     }
 
-    /// Names of the variables that an `ENV` sets.
+    /// Returns the names of the variables that an `ENV` sets.
     static Set<String> names(Instruction instruction, Map<String, String> variables) throws BuildException {
         return parsePairs(instruction, variables).keySet();
     }
 
-    /// Reads `A=1 B=2`, or the old form `A the rest`.
+    /// Parses the arguments of `ENV` or `LABEL`: `A=1 B=2`, or the legacy form `A the rest`.
     private static Map<String, String> parsePairs(Instruction instruction, Map<String, String> variables)
             throws BuildException {
         Map<String, String> pairs = new LinkedHashMap<>();
@@ -155,7 +155,8 @@ final class Metadata {
                 .collect(Collectors.joining(" ", "[", "]"));
     }
 
-    /// The words of a command. If it is not a JSON list, the shell runs it.
+    /// Returns the command line of a `RUN`, `CMD` or `ENTRYPOINT`. The shell form is prefixed with the image's
+    /// shell.
     static List<String> commandArguments(Instruction instruction, ImageDraft draft) {
         if (instruction.jsonArguments().isPresent()) {
             return instruction.jsonArguments().get();

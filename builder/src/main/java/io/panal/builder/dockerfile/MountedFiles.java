@@ -10,9 +10,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Unpacks the files that commands mount. They remain on this host until the build ends.
+/// Extracts the files for `RUN --mount` into temporary directories, which remain on this host until the build
+/// ends.
 ///
-/// Files that are only read are unpacked once. Safe for concurrent use.
+/// Read-only files are extracted only once. Thread-safe.
 final class MountedFiles implements AutoCloseable {
     private final StepImages images;
     private final Path scratch;
@@ -32,7 +33,7 @@ final class MountedFiles implements AutoCloseable {
         return extract(context, "context\n" + FileNames.clean(path), path, shared, false);
     }
 
-    /// Unpacks a file or directory of an archive.
+    /// Extracts a file or directory of a tar archive, and returns the path on this host.
     synchronized Path extractFromArchive(Path archive, String path, boolean shared) throws IOException {
         String key = archive + "\n" + FileNames.clean(path);
         if (shared && extractedByKey.containsKey(key)) {
@@ -43,7 +44,7 @@ final class MountedFiles implements AutoCloseable {
         }
     }
 
-    /// Unpacks a file or directory of an image.
+    /// Extracts a file or directory of an image, and returns the path on this host.
     synchronized Path extractFromImage(StoredImage image, String path, boolean shared) throws IOException {
         String key = image.digest() + "\n" + FileNames.clean(path);
         if (shared && extractedByKey.containsKey(key)) {
@@ -60,12 +61,12 @@ final class MountedFiles implements AutoCloseable {
         }
     }
 
-    /// A hash of files in the main context.
+    /// Returns a hash of the files under a path of the main context, for the cache key.
     String fingerprint(String path) throws IOException {
         return fingerprint(context, path);
     }
 
-    /// A hash of files in an archive.
+    /// Returns a hash of the files under a path of a tar archive, for the cache key.
     String fingerprint(Path archive, String path) throws IOException {
         try (FileSet files = FileSet.open(archive)) {
             return fingerprint(files, path);
@@ -81,7 +82,7 @@ final class MountedFiles implements AutoCloseable {
         return new CopiedFiles(List.of(all), manner).fingerprint();
     }
 
-    /// Writes files into a directory of the caller.
+    /// Extracts a path of an image or archive into the caller's directory, preserving owners.
     void write(Builder.Source source, String path, Path directory) throws IOException {
         Path archive = Files.createTempFile(scratch, "mounted-", ".tar");
         try {

@@ -4,11 +4,11 @@ import io.panal.images.archive.TarEntry;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The value of `--chmod`: octal digits, or words such as `u=rwX,go=rX`.
+/// The value of `--chmod`: octal digits, or a symbolic mode such as `u=rwX,go=rX`.
 ///
-/// Source: chmod(1). The error message is that of Docker 28.5.
+/// Source: chmod(1). The error message matches Docker 28.5.
 ///
-/// @param requested empty to keep permissions unchanged
+/// @param requested the flag's value; empty to keep permissions unchanged
 record Permissions(String requested) {
     private static final Pattern CLAUSE = Pattern.compile("([ugoa]*)([-+=])([rwxXst]*)");
     private static final int EXECUTABLE = 0111;

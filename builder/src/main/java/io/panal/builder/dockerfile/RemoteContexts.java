@@ -15,16 +15,20 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
 
-/// Makes a build's context of a git repository, a URL or an upload. Only git writes their files to this host.
+/// Converts a git repository, a URL or an upload to a build context archive. Only git unpacks the files on this
+/// host.
 public final class RemoteContexts {
     private static final int HEADER_BYTES = 512;
 
     private RemoteContexts() {}
 
-    /// @param dockerfile the name that a download gets if it is not an archive
-    /// @param keepsHistory whether a repository keeps its `.git`
+    /// A request to fetch a build context from a URL or git repository.
+    ///
+    /// @param dockerfile the file name for a download that is not an archive
+    /// @param keepsHistory whether to keep a repository's `.git` directory
     public record Request(String address, String dockerfile, boolean keepsHistory) {}
 
+    /// Returns whether a context address is an HTTP(S) URL or a git repository.
     public static boolean isRemote(String address) {
         return Downloads.isHttpUrl(address) || repository(address).isPresent();
     }
@@ -33,8 +37,10 @@ public final class RemoteContexts {
         return Repositories.parseAddress(address.replaceFirst("^(github\\.com/[^#]+?)(\\.git)?(#|$)", "https://$1.git$3"));
     }
 
-    /// @param secrets the client's ssh agent and tokens, for private repositories
-    /// @param archive receives the files, uncompressed
+    /// Clones or downloads a remote build context into a tar archive.
+    ///
+    /// @param secrets the client's SSH agent and tokens, for private repositories
+    /// @param archive the uncompressed archive to write
     public static void fetch(Request request, Build.SecretProvider secrets, Path archive)
             throws IOException, InterruptedException {
         Optional<Repositories.Address> repository = repository(request.address());
@@ -54,7 +60,8 @@ public final class RemoteContexts {
         }
     }
 
-    /// Decompresses an archive. A text is a Dockerfile, and becomes the only file of the context.
+    /// Converts a received file to an uncompressed context archive. A text file is treated as a Dockerfile, and
+    /// becomes the only file of the context.
     public static void convert(Path sent, String dockerfile, Path archive) throws IOException {
         try (InputStream file = Files.newInputStream(sent);
                 InputStream plain = new BufferedInputStream(PlainArchive.of(file))) {

@@ -28,22 +28,24 @@ final class Repositories {
     private static final Pattern ADDRESS =
             Pattern.compile("((?:git|ssh)://[^#]+|git@[^#:]+:[^#]+|https?://[^#?]+\\.git)(?:#([^:]*)(?::(.*))?)?");
     private static final Pattern SERVER = Pattern.compile("(https?://)(?:[^/@]*@)?([^/]+)/");
-    /// The words of curl with GnuTLS and with OpenSSL.
+    /// Matches curl's message for a failed certificate verification, with GnuTLS or OpenSSL.
     private static final Pattern CERTIFICATE_ERROR = Pattern.compile("verification failed|SSL certificate problem");
 
     private static final int OUTPUT_BYTES_MAX = 2000;
 
     private Repositories() {}
 
-    /// @param reference branch, tag or commit; empty for the server's default
-    /// @param directory the part to copy; empty for all files
+    /// A parsed git URL of the form `remote#reference:directory`.
+    ///
+    /// @param reference the branch, tag or commit; empty for the server's default
+    /// @param directory the subdirectory to copy; empty for all files
     record Address(String remote, String reference, String directory) {
         boolean isSsh() {
             return remote.startsWith("ssh:") || remote.startsWith("git@");
         }
 
-        /// The address without the user and password of HTTP, for messages and for `.git`, which may enter
-        /// an image.
+        /// Returns the URL without the HTTP user and password, for messages and for `.git`, which may end up
+        /// in an image.
         String withoutLogin() {
             Matcher server = SERVER.matcher(remote);
             return server.lookingAt() ? server.replaceFirst("$1$2/") : remote;
@@ -60,11 +62,11 @@ final class Repositories {
                 : Optional.empty();
     }
 
-    /// Writes the files of a commit into an archive.
+    /// Checks out a commit, including submodules, and writes the files into a tar archive.
     ///
     /// @param keepsHistory whether to include `.git`
     /// @param commit the expected commit; empty to accept any
-    /// @param secrets provides the keys for ssh, or a token; the host's own keys are never used
+    /// @param secrets the provider of the SSH agent or token; the host's own keys are never used
     static void fetch(Address address, boolean keepsHistory, String commit, Build.SecretProvider secrets, Path archive)
             throws IOException, InterruptedException {
         Path place = Files.createTempDirectory(archive.getParent(), "repository-");
@@ -92,20 +94,22 @@ final class Repositories {
         }
     }
 
-    /// @return git's name for the commit
+    /// Fetches a branch, tag or commit, shallowly if possible, and returns the revision to check out.
     private static String fetch(Git git, String requested) throws IOException, InterruptedException {
         try {
             git.run("fetch", "--quiet", "--depth=1", "--", "origin", requested);
             return "FETCH_HEAD";
         } catch (BuildException _) {
-            // A plain web server cannot cut the history, and no server finds a commit by the beginning of its id.
+            // A plain web server does not support shallow fetches, and no server resolves an abbreviated commit
+            // ID.
             boolean isCommit = requested.matches("[0-9a-f]{7,64}");
             git.run("fetch", "--quiet", "--", "origin", isCommit ? "+refs/heads/*:refs/remotes/origin/*" : requested);
             return isCommit ? requested : "FETCH_HEAD";
         }
     }
 
-    /// The variables that give git the client's agent, or its login or token for this server alone.
+    /// Returns the environment variables that give git the client's SSH agent, or a login or token restricted to
+    /// this server.
     ///
     /// Source: Docker's manual, "Git authentication for remote contexts".
     private static Map<String, String> credentials(Address address, Build.SecretProvider secrets) throws IOException {
@@ -160,15 +164,15 @@ final class Repositories {
         }
     }
 
-    /// Runs git without any configuration of the host, user or repository, because it could name programs to run.
+    /// Runs git without any host, user or repository configuration, which could specify programs to execute.
     ///
-    /// @param home directory for git's own files
+    /// @param home the directory for git's own files
     /// @param files the working directory
     private record Git(Path home, Path files, Map<String, String> credentials, DownloadLimit limit) {
         private static final String SSH =
                 "ssh -F /dev/null -o BatchMode=yes -o IdentityFile=/dev/null -o StrictHostKeyChecking=yes";
 
-        /// @return the output
+        /// Runs a git command within the download limits, and returns the first 2,000 bytes of stdout.
         String run(String... words) throws IOException, InterruptedException {
             List<String> command = new ArrayList<>(List.of(
                     "git",

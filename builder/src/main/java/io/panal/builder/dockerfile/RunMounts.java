@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Reads and checks the flags `--mount`, `--network` and `--security` of `RUN`.
+/// Parses and validates the flags `--mount`, `--network` and `--security` of `RUN`.
 ///
-/// Source: the Dockerfile reference, "RUN --mount". The messages are those of Docker 28.5.
+/// Source: the Dockerfile reference, "RUN --mount". The error messages match Docker 28.5.
 final class RunMounts {
     private static final Map<String, String> FIELD_ALIASES =
             Map.of("src", "source", "dst", "target", "destination", "target", "ro", "readonly", "rw", "readwrite");
@@ -37,7 +37,7 @@ final class RunMounts {
 
     private RunMounts() {}
 
-    /// One `--mount`.
+    /// The type and `key=value` fields of one `RUN --mount` flag.
     record MountSpec(String type, Map<String, String> fields) {
         String field(String name) {
             return fields.getOrDefault(name, "");
@@ -47,7 +47,9 @@ final class RunMounts {
             return Booleans.isTrue(field(name));
         }
 
-        /// @param defaultMode octal digits, for mounts without `defaultMode`
+        /// Parses the mount's `uid`, `gid` and `defaultMode` fields.
+        ///
+        /// @param defaultMode the octal mode for a mount without `defaultMode`
         Build.Access access(String defaultMode) throws BuildException {
             String digits = field("mode").isEmpty() ? defaultMode : field("mode");
             if (!digits.matches("0*[0-7]{1,4}")) {
@@ -63,7 +65,7 @@ final class RunMounts {
             return field(name).isEmpty() ? 0 : Long.parseLong(field(name));
         }
 
-        /// The absolute path of the mount.
+        /// Returns the absolute mount point in the container, rejecting `/`.
         ///
         /// @param directory the command's working directory
         String target(String directory, String defaultTarget) throws BuildException {
@@ -78,7 +80,7 @@ final class RunMounts {
         }
     }
 
-    /// Finds errors that do not depend on variables.
+    /// Validates the flags of a `RUN` instruction, as far as possible before variable expansion.
     static void check(Instruction instruction) throws BuildException {
         for (String text : instruction.flags().getOrDefault("mount", List.of())) {
             MountSpec spec = parse(text);
@@ -99,7 +101,7 @@ final class RunMounts {
         }
     }
 
-    /// Names of the stages and images whose files the mounts use.
+    /// Returns the names of the stages and images whose files the instruction mounts.
     static List<String> sources(Instruction instruction) throws BuildException {
         List<String> sources = new ArrayList<>();
         for (String text : instruction.flags().getOrDefault("mount", List.of())) {

@@ -15,14 +15,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 
-/// Builds one stage. Only one thread may use it. Start at [#run].
+/// Builds one stage of a Dockerfile. Not thread-safe. Start at [#run].
 ///
-/// Instructions that change no files are collected. An image is created only for a step that changes files, and at
-/// the end.
+/// Instructions that change no files are accumulated. An image is created only for a step that changes files, and
+/// at the end.
 final class Stage {
     private static final String USING_CACHE = " ---> Using cache";
 
-    /// The key of the image with a stage's last settings, which belongs to no step of its own.
+    /// The cache key of the image that stores a stage's trailing metadata instructions, and that belongs to no
+    /// single step.
     private static final List<String> FINAL_CACHE_KEY = List.of("end");
 
     private final Builder builder;
@@ -34,6 +35,7 @@ final class Stage {
     private final StageCommands commands;
     private Optional<StoredImage> image = Optional.empty();
     private ImageDraft draft = ImageDraft.scratch();
+    /// The metadata instructions since the last image, which are part of the next cache key.
     private List<String> pendingSettings = new ArrayList<>();
     private int nextStepNumber;
     private int fileStepNumber;
@@ -41,16 +43,19 @@ final class Stage {
     private boolean isCached;
     private boolean isMetadataStep;
 
-    /// Steps without files that have not been reported as ended: only the next image shows whether they were
+    /// The metadata steps not yet reported as completed. Only the next image reveals whether these steps were
     /// cached.
     private final List<Build.Step> pendingSteps = new ArrayList<>();
 
-    /// @param first number of the stage's first step in the whole build
+    /// The numbering of a stage's steps in progress output.
+    ///
+    /// @param first the number of the stage's first step in the whole build
+    /// @param total the number of steps in the whole build
     record StepNumbers(int first, int total) {}
 
-    /// The result of a stage.
+    /// The image and configuration that a finished stage produced.
     ///
-    /// @param settings instructions that are in `draft`, but not yet in the image
+    /// @param settings the instructions that are applied to `draft`, but not yet to the image
     record Result(Optional<StoredImage> image, ImageDraft draft, List<String> settings) {}
 
     Stage(Builder builder, BuildPlan.StagePlan stagePlan, StepNumbers numbers, FileSet context, MountedFiles mounted) {
@@ -89,7 +94,9 @@ final class Stage {
         return new Result(image, draft, List.copyOf(pendingSettings));
     }
 
+    /// The action of a build step, without the progress reporting.
     private interface StepAction {
+        /// Executes the step's instruction. An exception marks the step as failed.
         void run() throws IOException, InterruptedException;
     }
 
@@ -144,7 +151,7 @@ final class Stage {
         currentStep.ifPresent(step -> step.note(line));
     }
 
-    /// Finds the image or stage that this one begins with, and runs its triggers.
+    /// Resolves the stage's base image or base stage, and runs the base's `ONBUILD` triggers.
     private void executeFrom() throws IOException, InterruptedException {
         Optional<Build.Context> replaced = builder.findNamedContext(stagePlan.base());
         Optional<BuildPlan.StagePlan> stage =
@@ -179,7 +186,8 @@ final class Stage {
         }
     }
 
-    /// Says for which platform the image is. It keeps its variant if only the architecture is named.
+    /// Sets the image's platform. The variant is kept if the request names the same architecture without a
+    /// variant.
     private void setPlatform(Platform requested) {
         Platform imagePlatform = draft.platform();
         if (!requested.equals(imagePlatform)
@@ -212,6 +220,8 @@ final class Stage {
         return builder.build().options().history();
     }
 
+    /// Adds a step to the image's history.
+    ///
     /// @param createdBy the text that `docker history` shows
     /// @param empty whether the step changed no files
     private void addHistoryEntry(String createdBy, boolean empty) throws BuildException {
@@ -222,6 +232,8 @@ final class Stage {
         return scope.variables(draft.environment());
     }
 
+    /// Returns the timestamp for new history entries and directories: `SOURCE_DATE_EPOCH` if set, or else the
+    /// current time.
     private Instant now() throws BuildException {
         String epoch = builder.build().options().arguments().getOrDefault("SOURCE_DATE_EPOCH", "");
         if (!epoch.matches("[0-9]{0,12}")) {
@@ -237,14 +249,14 @@ final class Stage {
         isMetadataStep = true;
     }
 
-    /// Creates an image with the collected instructions.
+    /// Creates a final image if metadata instructions are still pending.
     private void finish() throws IOException, InterruptedException {
         if (!pendingSettings.isEmpty()) {
             reuseOrCreateImage(FINAL_CACHE_KEY, name -> builder.images().createWithConfiguration(image, draft, name));
         }
     }
 
-    /// Creates the working directory if it does not exist. It belongs to the image's user.
+    /// Creates the `WORKDIR` directory in a new layer if missing, owned by the image's user.
     private void ensureWorkingDirectory(String text) throws IOException, InterruptedException {
         String directory = draft.configString("WorkingDir");
         if (builder.images().hasDirectory(image, directory)) {
@@ -263,14 +275,15 @@ final class Stage {
                 }));
     }
 
-    /// Creates the image of a step.
+    /// Creates the image of a step after a cache miss.
     private interface ImageFactory {
+        /// Runs the step, and stores the result as an image with this name.
         StoredImage create(String name) throws IOException, InterruptedException;
     }
 
-    /// Uses the cached image of a step, or creates it.
+    /// Advances the stage to the step's image, taken from the cache or newly created.
     ///
-    /// @param keys each identifies the step; the one that is computed fastest comes first
+    /// @param keys the alternative cache keys of the step, cheapest to compute first
     private void reuseOrCreateImage(List<String> keys, ImageFactory factory) throws IOException, InterruptedException {
         List<String> names =
                 keys.stream().map(key -> StepImages.cacheName(image, pendingSettings, key)).toList();

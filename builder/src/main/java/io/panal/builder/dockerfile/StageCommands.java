@@ -22,24 +22,30 @@ final class StageCommands {
     private final int stage;
     private final MountedFiles mounted;
 
-    /// @param stage its index; it can only use earlier stages
+    /// Creates the command factory for one stage.
+    ///
+    /// @param stage the stage's index; mounts can only use earlier stages
     StageCommands(Builder builder, int stage, MountedFiles mounted) {
         this.builder = builder;
         this.stage = stage;
         this.mounted = mounted;
     }
 
-    /// The parts of a command, before it is known whether it must run.
+    /// The parts of a `RUN` command that are computed before the cache lookup.
     ///
-    /// @param words the program comes first
-    /// @param historyPrefix the build's arguments, as `docker history` shows them before the command
-    /// @param script a file that the command runs; empty for none
-    /// @param mounts the mounts with the sources of their files
+    /// @param words the command line, starting with the program
+    /// @param historyPrefix the build arguments, as shown before the command in `docker history`
+    /// @param script the here-document script that the command runs, if any
+    /// @param mounts the mounts with resolved sources
     record CommandParts(List<String> words, String historyPrefix, Optional<Path> script, List<MountRequest> mounts) {}
 
-    /// @param source empty for the context, and for mounts without files
+    /// A `RUN --mount` with the `from` field resolved.
+    ///
+    /// @param source the origin of the files; empty for the main context, and for mounts without files
     private record MountRequest(RunMounts.MountSpec spec, Optional<Builder.Source> source) {}
 
+    /// A `RUN` instruction that is ready for the cache lookup and for execution. Closing deletes the temporary
+    /// script.
     final class PreparedCommand implements AutoCloseable {
         private final Instruction instruction;
         private final ImageDraft draft;
@@ -55,12 +61,12 @@ final class StageCommands {
             this.proxies = scope.proxies(draft.environment());
         }
 
-        /// The text for `docker history`. It contains no mounts, and therefore no secrets.
+        /// Returns the text for `docker history`, which contains no mounts and therefore no secrets.
         String historyText() {
             return parts.historyPrefix() + String.join(" ", parts.words());
         }
 
-        /// Identifies the command for the cache. The content of secrets and cache mounts does not count.
+        /// Returns the command's cache key, which ignores the content of secrets and cache mounts.
         String cacheKey() throws IOException {
             StringBuilder key = new StringBuilder(historyText());
             instruction.documents().forEach(document -> key.append('\n').append(document.text()));
@@ -84,7 +90,9 @@ final class StageCommands {
             };
         }
 
-        /// @param image name of the image to run it in
+        /// Returns the executable command, after extracting mounted files and fetching secrets.
+        ///
+        /// @param image the name of the image to run the command in
         Build.Command command(String image) throws IOException {
             List<String> all = new ArrayList<>();
             draft.environment().forEach((name, value) -> all.add(name + "=" + value));
@@ -108,7 +116,8 @@ final class StageCommands {
                     volumes());
         }
 
-        /// The classic builder discards what a command writes below a `VOLUME`; BuildKit keeps it.
+        /// Returns the `VOLUME` paths under which the command's writes are discarded. Only the classic builder
+        /// discards such writes, so the list is empty for BuildKit.
         private List<String> volumes() {
             return builder.build().options().history() == BuildHistory.CLASSIC ? draft.volumes() : List.of();
         }
@@ -158,7 +167,9 @@ final class StageCommands {
         return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
-    /// @param environment receives the variables that the mount needs
+    /// Converts a `--mount` flag to a container mount; returns no mount for a missing optional secret or agent.
+    ///
+    /// @param environment the list to which the mount's environment variables are added
     private List<Build.Mount> prepareMount(MountRequest requested, String directory, List<String> environment)
             throws IOException {
         RunMounts.MountSpec spec = requested.spec();
@@ -246,7 +257,7 @@ final class StageCommands {
         return List.of(new Build.Mount.Files(socket.get(), target, false));
     }
 
-    /// @param text such as `10m`; empty for the kernel's default
+    /// Parses a tmpfs size such as `10m` into bytes. An empty string yields zero, the kernel's default.
     private static long parseTmpfsSize(String text) throws BuildException {
         return text.isEmpty()
                 ? 0

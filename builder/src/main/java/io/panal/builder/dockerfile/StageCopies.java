@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Prepares one `COPY` or `ADD` of a stage, and collects its files. Only one thread may use it.
+/// Prepares one `COPY` or `ADD` of a stage, and collects the source files. Not thread-safe.
 final class StageCopies implements AutoCloseable {
     private final Builder builder;
     private final FileSet context;
@@ -17,7 +17,9 @@ final class StageCopies implements AutoCloseable {
     private final Optional<Builder.Source> from;
     private final CopySources sources;
 
-    /// @param stage its index; it can only use earlier stages
+    /// Expands the instruction's arguments and resolves `--from`, which may wait for another stage.
+    ///
+    /// @param stage the stage's index; `--from` can only use earlier stages
     StageCopies(Builder builder, int stage, FileSet context, Instruction instruction, Map<String, String> variables)
             throws IOException, InterruptedException {
         this.builder = builder;
@@ -30,18 +32,21 @@ final class StageCopies implements AutoCloseable {
         this.sources = new CopySources(instruction, builder.environment().scratch());
     }
 
-    /// Identifies all files of an image.
+    /// Returns the chain ID of the top layer, which identifies an image's whole file system; empty without layers.
     static String chainId(StoredImage image) {
         return image.layers().isEmpty() ? "" : image.layers().getLast().chain();
     }
 
-    /// Identifies the step without reading any file; empty if files must be read.
+    /// Returns a cache key that requires reading no files, which is possible when copying from an image; otherwise
+    /// empty.
     Optional<String> quickKey() {
         return from.isPresent() && from.get() instanceof Builder.Source.Image(StoredImage image)
                 ? Optional.of("%s %s %s %s".formatted(instruction.keyword(), instruction.flags(), words, chainId(image)))
                 : Optional.empty();
     }
 
+    /// Collects the source files and the copy options, downloading remote sources.
+    ///
     /// @param directory the stage's working directory
     CopiedFiles collectFiles(String directory) throws IOException, InterruptedException {
         List<String> named = words.subList(0, words.size() - 1);
@@ -110,8 +115,8 @@ final class StageCopies implements AutoCloseable {
         return target + (inside && !target.toString().equals("/") ? "/" : "");
     }
 
-    /// The text for `docker history`. It also identifies the step for the cache, because it contains a hash of the
-    /// files.
+    /// Returns the text for `docker history`, which contains a hash of the files and so also serves as the cache
+    /// key.
     String historyText(CopiedFiles copies) throws IOException {
         StringBuilder text = new StringBuilder(instruction.keyword()).append(' ');
         for (String flag : List.of("chown", "chmod")) {

@@ -18,12 +18,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/// The build cache: stores the result of each step as an image, and finds it again. Safe for concurrent use.
+/// Implements the build cache by storing the result of each step as an image. Thread-safe.
 final class StepImages {
     private final Containers containers;
     private final boolean keepsContainers;
 
-    /// @param keepsContainers whether containers still need their files after [#createFromContainer]
+    /// Creates the step cache on this host's image store.
+    ///
+    /// @param keepsContainers whether a container's files must stay intact after [#createFromContainer]
     StepImages(Containers containers, boolean keepsContainers) {
         this.keepsContainers = keepsContainers;
         this.containers = containers;
@@ -33,10 +35,10 @@ final class StepImages {
         return containers.images();
     }
 
-    /// The name for the result of a step.
+    /// Returns the image name under which a step's result is cached.
     ///
     /// @param before the image that the step changes
-    /// @param settings instructions after that image that changed no files
+    /// @param settings the metadata instructions since that image
     static String cacheName(Optional<StoredImage> before, List<String> settings, String stepKey) {
         String id = before.map(image -> image.configuration().id()).orElse("scratch");
         return ImageStore.BUILD_STEP + Hashes.hex(id + "\n" + String.join("\n", settings) + "\n" + stepKey);
@@ -51,7 +53,7 @@ final class StepImages {
         store().tag(image.stableName(), name);
     }
 
-    /// Creates an image that differs from another one only in its configuration.
+    /// Creates an image with the layers of `before` and the draft's configuration.
     StoredImage createWithConfiguration(Optional<StoredImage> before, ImageDraft draft, String name) throws IOException {
         try (var making = store().beginImport()) {
             return making.createImage(layers(before), draft.document(), List.of(name));
@@ -72,13 +74,14 @@ final class StepImages {
         }
     }
 
-    /// Writes a layer. The calling thread's root is that of the previous image.
+    /// Produces the content of a new layer. The calling thread's root directory is the root of the previous image.
     @FunctionalInterface
     interface Layer {
+        /// Writes the layer's entries, without finishing the tar archive.
         void write(TarWriter layer) throws IOException;
     }
 
-    /// Creates an image with written files as an additional layer.
+    /// Creates an image by adding a layer, which the callback writes, to `before`.
     StoredImage createWithLayer(Optional<StoredImage> before, ImageDraft draft, String name, Layer files)
             throws IOException, InterruptedException {
         try (var making = store().beginImport()) {
@@ -98,7 +101,7 @@ final class StepImages {
         return containers.accessImageFiles(image, () -> Files.isDirectory(Path.of(directory)));
     }
 
-    /// The mount points, and directories above them, that an image does not contain; the longest paths come first.
+    /// Returns the mount points and parent directories that the image lacks, longest path first.
     List<String> findMissingMountPoints(StoredImage image, List<Build.Mount> mounts) throws IOException {
         List<String> missing = new ArrayList<>();
         if (!mounts.isEmpty()) {

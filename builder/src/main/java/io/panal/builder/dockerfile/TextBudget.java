@@ -3,22 +3,22 @@ package io.panal.builder.dockerfile;
 import java.util.concurrent.atomic.AtomicLong;
 import tools.jackson.databind.JsonNode;
 
-/// Limits the texts that a whole build creates, so that the build fails and not the daemon. A few lines can repeat a
-/// long variable, shell or base image any number of times. Safe for concurrent use.
+/// Limits the total size of the strings that a build creates, so that the build fails instead of the daemon. A few
+/// Dockerfile lines can repeat a long variable, shell or base image any number of times. Thread-safe.
 final class TextBudget {
     private static final int CHARACTERS_MAX = 4 << 20;
-    /// What a text costs for the objects around it.
+    /// The cost charged per string for object overhead, in characters.
     private static final int OVERHEAD_CHARACTERS = 32;
 
     private final AtomicLong spent = new AtomicLong();
 
-    /// Counts a text, and returns it.
+    /// Charges a string to the budget, and returns the string.
     String spend(String text) throws BuildException {
         spend(1, text.length());
         return text;
     }
 
-    /// Counts all names and values of a document.
+    /// Charges all keys and values of a JSON document to the budget.
     void spend(JsonNode document) throws BuildException {
         spend(1, document.isString() ? document.asString().length() : 0);
         for (String name : document.propertyNames()) {
@@ -29,7 +29,9 @@ final class TextBudget {
         }
     }
 
-    /// @param characters the length of all these texts together
+    /// Charges a number of strings to the budget, and fails the build if the budget is exceeded.
+    ///
+    /// @param characters the total length of the strings
     void spend(long texts, long characters) throws BuildException {
         if (spent.addAndGet(texts * OVERHEAD_CHARACTERS + characters) > CHARACTERS_MAX) {
             throw new BuildException(

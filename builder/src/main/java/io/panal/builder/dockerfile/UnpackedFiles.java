@@ -12,15 +12,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Unpacks files into an empty directory of this host, for commands that mount them.
+/// Extracts files into an empty directory of this host, as the source of a `RUN --mount`.
 final class UnpackedFiles {
     private static final Path ROOT = Path.of("/");
 
     private UnpackedFiles() {}
 
-    /// Unpacks the content of a directory into `target`, or a single file as `target`.
+    /// Extracts the content of a directory into `target`, or a single file as `target`.
     ///
-    /// @param keepsOwners whether files keep their owners; otherwise they belong to root
+    /// @param keepsOwners whether to preserve owners; otherwise root owns the files
     static void write(FileSet files, String path, Path target, boolean keepsOwners) throws IOException {
         String real = files.resolve(path)
                 .orElseThrow(() -> new BuildException(
@@ -42,7 +42,8 @@ final class UnpackedFiles {
         });
     }
 
-    /// Mounts contain no devices, because their meaning depends on the host.
+    /// Extracts one directory, regular file or symlink. Other types are skipped, because the meaning of a device
+    /// depends on the host.
     private static void write(FileSet files, FileSet.IndexedEntry file, String name, boolean keepsOwners) throws IOException {
         TarEntry entry = files.standaloneEntry(file).withName(name);
         if (List.of(TarEntry.Kind.DIRECTORY, TarEntry.Kind.FILE, TarEntry.Kind.SYMBOLIC_LINK)

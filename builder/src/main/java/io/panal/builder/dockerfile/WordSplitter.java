@@ -18,7 +18,7 @@ final class WordSplitter {
     private final String text;
     private final Map<String, String> variables;
     private final char escape;
-    /// Whether to interpret quotes.
+    /// Controls whether quotes are interpreted and removed; false for here-documents.
     private final boolean interpretsQuotes;
     private final TextBudget budget;
     private int position;
@@ -31,19 +31,19 @@ final class WordSplitter {
         this.budget = budget;
     }
 
-    /// Splits a text into words.
+    /// Splits a string into words, removing quotes and expanding variables.
     static List<String> split(String text, Map<String, String> variables, char escape, TextBudget budget)
             throws BuildException {
         return new WordSplitter(text, variables, escape, true, budget).readWords();
     }
 
-    /// Reads a text as one word.
+    /// Expands variables and removes quotes in a string, without splitting at spaces.
     static String expand(String text, Map<String, String> variables, char escape, TextBudget budget)
             throws BuildException {
         return new WordSplitter(text, variables, escape, true, budget).readWord(END, false, false);
     }
 
-    /// Replaces variables in a text but keeps its quotes, as in a here-document.
+    /// Expands variables in a here-document, keeping quotes.
     static String expandHereDocument(String text, Map<String, String> variables, char escape, TextBudget budget)
             throws BuildException {
         return new WordSplitter(text, variables, escape, false, budget).readWord(END, false, false);
@@ -67,8 +67,10 @@ final class WordSplitter {
         return position < text.length() ? text.charAt(position) : END;
     }
 
-    /// @param stop the character that ends the word, and is skipped; [#END] to read until the text's end
-    /// @param raw whether escape characters remain, for patterns
+    /// Reads and expands the next word.
+    ///
+    /// @param stop the character that ends the word and is consumed; [#END] to read to the end of the input
+    /// @param raw whether escape characters are kept, for patterns
     private String readWord(char stop, boolean endsAtSpace, boolean raw) throws BuildException {
         StringBuilder word = new StringBuilder();
         while (position < text.length()) {
@@ -188,13 +190,14 @@ final class WordSplitter {
         };
     }
 
-    /// Removes the beginning (`#`) or end (`%`) that a pattern matches: the shortest match, or the longest one if
-    /// the sign is doubled.
+    /// Removes the prefix (`#`) or suffix (`%`) that a pattern matches: the shortest match, or the longest match
+    /// if the modifier is doubled.
     private static String trimPattern(String value, char modifier, String pattern) throws BuildException {
         boolean longest = !pattern.isEmpty() && pattern.charAt(0) == modifier;
         return Globs.compileText(longest ? pattern.substring(1) : pattern).trimMatch(value, modifier == '%', longest);
     }
 
+    /// Reads the rest of `${name/pattern/replacement}`, and applies the replacement to the variable's value.
     private String replacePattern(String value) throws BuildException {
         boolean all = peek() == '/';
         position += all ? 1 : 0;

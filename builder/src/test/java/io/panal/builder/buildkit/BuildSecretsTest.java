@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests secrets and ssh agents with a client that answers over an in-memory connection.
+/// Tests a build's access to secrets and SSH agents, with a client that responds over an in-memory connection.
 @Timeout(60)
 class BuildSecretsTest {
     @TempDir
@@ -95,7 +95,7 @@ class BuildSecretsTest {
         }
     }
 
-    /// An ssh agent that answers in capital letters.
+    /// A fake SSH agent that echoes each message in upper case.
     private static final class Agent extends SSHImplBase {
         @Override
         public void checkAgent(CheckAgentRequest request, StreamObserver<CheckAgentResponse> engine) {

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/// Tests that a restarted daemon deletes leftover build contexts.
 class ContextStoreTest {
     @Test
     void theNextDaemonDeletesContextsBeforeAnyBuild(@TempDir Path directory) throws IOException {

@@ -17,6 +17,7 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
+/// Tests that BuildKit's gRPC control service does not block a client on an empty build or on the build history.
 class ControlServiceTest {
     @Test
     void aClientWaitsNeitherForAnEmptyBuildNorForTheHistory() throws IOException {

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Tests Dockerfile parsing, variable expansion, stage planning, lint checks and input limits.
 class DockerfileTest {
     @Test
     void linesAreContinuedAndCommentsLeftOut() throws BuildException {

@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A server that sends without end.
+/// Tests the size, time and redirect limits of a build's downloads, against a server that sends an endless
+/// response.
 @Timeout(60)
 class DownloadsTest {
     private final CountDownLatch clientDisconnected = new CountDownLatch(1);

@@ -11,6 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/// Tests the builder's glob patterns for paths and for replacements in variable values.
 class GlobTest {
     @ParameterizedTest(name = "{0}: {1}")
     @CsvSource(delimiter = '|', textBlock = """
@@ -62,7 +63,8 @@ class GlobTest {
                 .containsExactly(first, all);
     }
 
-    /// A regular expression would try all ways to divide the letters among the stars.
+    /// Verifies that patterns with many stars match quickly. A regular expression would try every way to divide
+    /// the characters among the stars.
     @Test
     @Timeout(20)
     void manyStarsCauseNoExponentialBacktracking() throws BuildException {

@@ -7,7 +7,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Docker 28.5 gave these results.
+/// Tests the parsing of `HEALTHCHECK` intervals. The expected results come from Docker 28.5.
 class HealthchecksTest {
     @ParameterizedTest
     @CsvSource({"0, ''", ".5s, 500000000", "1m30s, 90000000000"})

@@ -17,6 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/// Tests that remote build contexts are fetched through the daemon's HTTP proxy, without leaking the proxy's
+/// password.
 @RequiresPrograms("git")
 class ProxiedSourcesTest {
     @ParameterizedTest

@@ -19,6 +19,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/// Tests that fetching a Git build context neither leaks credentials nor applies Git configuration from the
+/// repository.
 @RequiresPrograms("git")
 class RepositoriesTest {
     @TempDir
@@ -71,8 +73,8 @@ class RepositoriesTest {
         }
     }
 
-    /// Such settings could name programs to run on this host. Git fails if it reads invalid settings, so its
-    /// success shows that it has not read these.
+    /// Verifies that Git ignores configuration files in an untrusted repository, which could name programs to run
+    /// on this host. Git fails on invalid configuration, so success proves that the files were not read.
     @Test
     void gitConfigFilesInARepositoryAreIgnored() throws Exception {
         Path served = Files.createDirectory(directory.resolve("served"));

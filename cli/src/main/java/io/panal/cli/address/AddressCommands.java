@@ -23,12 +23,13 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// The commands behind `address`.
+/// Implements `panal address add`, `ls` and `rm`, for IP addresses that fail over between nodes.
 public final class AddressCommands {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
 
-    /// A candidate that hears no holder stands by for a second too, before it becomes a second one.
+    /// The number of consecutive polls in which an address must be settled. A candidate that receives nothing from
+    /// the holder also stands by for a second, before becoming a second holder.
     private static final int SETTLED_POLLS = 5;
 
     private static final ListKind LISTING = new ListKind(
@@ -58,6 +59,7 @@ public final class AddressCommands {
 
     private AddressCommands() {}
 
+    /// Returns the command group `panal address`.
     public static Subcommand group() {
         return new Subcommand.Group(
                 "panal address",

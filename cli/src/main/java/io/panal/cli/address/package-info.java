@@ -1,6 +1,6 @@
-/// `panal address`: addresses that move between nodes.
+/// Implements `panal address`, which manages IP addresses that fail over between nodes.
 ///
-/// **Invariant:** the daemon judges an address; these commands only show its words.
+/// **Invariant:** the daemon evaluates the state of an address; these commands only print the daemon's messages.
 @NullMarked
 package io.panal.cli.address;
 

@@ -33,7 +33,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The commands behind `alert`. A receiver is a secret with labels; see `Receiver`.
+/// Implements `panal alert add`, `ls`, `rm` and `test`. An alert receiver is stored as a secret with labels; see
+/// `Receiver`.
 public final class AlertCommands {
     private static final List<String> NAMES = List.of("add", "ls", "rm", "test");
     private static final ListKind LISTING = new ListKind(
@@ -49,6 +50,7 @@ public final class AlertCommands {
 
     private AlertCommands() {}
 
+    /// Returns the command group `panal alert`.
     public static Subcommand group() {
         return new Subcommand.Group("panal alert", "Manage who is told about problems", NAMES, AlertCommands::find);
     }

@@ -1,6 +1,6 @@
-/// The commands behind `alert`.
+/// Implements `panal alert`, which manages the webhooks that receive alerts.
 ///
-/// **Invariant:** a receiver's address is never printed.
+/// **Invariant:** a receiver's URL is never printed.
 @NullMarked
 package io.panal.cli.alert;
 

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The options and arguments of a command.
+/// The parsed options and positional arguments of a command.
 public final class Arguments {
     private final CommandUsage usage;
     private final Map<String, List<String>> values;
@@ -22,7 +22,10 @@ public final class Arguments {
         this.operands = operands;
     }
 
-    /// @throws CommandFailure with docker's message if an option or the number of arguments is wrong
+    /// Parses a command's words into options and positional arguments. [#checkArity] validates the number of
+    /// arguments.
+    ///
+    /// @throws CommandFailure with docker's message if an option is unknown or invalid
     static Arguments read(CommandUsage usage, List<String> words) throws CommandFailure {
         var reader = new Reader(usage.flags(), usage.arity().optionsFirst());
         try {
@@ -33,7 +36,9 @@ public final class Arguments {
         return new Arguments(usage, reader.values, reader.operands);
     }
 
-    /// @throws CommandFailure with docker's message if there are too many or too few arguments
+    /// Validates the number of positional arguments.
+    ///
+    /// @throws CommandFailure with docker's message if there are too many or too few
     void checkArity() throws CommandFailure {
         int least = usage.arity().least();
         int most = usage.arity().most();
@@ -68,36 +73,36 @@ public final class Arguments {
         return verb + " '" + usage.path() + " --help' for more information";
     }
 
-    /// Whether the option was given.
+    /// Returns whether the option appears on the command line.
     public boolean has(String flag) {
         return values.containsKey(flag);
     }
 
-    /// Whether a switch is on: given, and not as `--flag=false`.
+    /// Returns whether a boolean option is enabled: present, and not as `--flag=false`.
     public boolean isOn(String flag) {
         return Booleans.isTrue(text(flag));
     }
 
-    /// The last value of the option, or empty.
+    /// Returns the last value of the option, or an empty string if absent.
     public String text(String flag) {
         List<String> all = values.get(flag);
         return all == null ? "" : all.getLast();
     }
 
-    /// The last value of the option, or this default.
+    /// Returns the last value of the option, or the default if absent.
     public String text(String flag, String defaultValue) {
         List<String> all = values.get(flag);
         return all == null ? defaultValue : all.getLast();
     }
 
-    /// All values of the option, in order.
+    /// Returns all values of a repeatable option, in order.
     public List<String> all(String flag) {
         return values.getOrDefault(flag, List.of());
     }
 
-    /// The values of `--filter` by name.
+    /// Returns the values of `--filter`, grouped by lowercase filter name.
     ///
-    /// @throws CommandFailure if one is not `name=value`
+    /// @throws CommandFailure if a filter is not `name=value`
     public Map<String, List<String>> filters() throws CommandFailure {
         Map<String, List<String>> filters = new TreeMap<>();
         for (String filter : all("filter")) {
@@ -116,20 +121,22 @@ public final class Arguments {
         return filters;
     }
 
+    /// Returns the positional arguments, in order.
     public List<String> operands() {
         return operands;
     }
 
-    /// The argument at a position that [CommandUsage.Arity] guarantees.
+    /// Returns the positional argument at a 0-based index, which the [CommandUsage.Arity] must guarantee.
     public String operand(int index) {
         return operands.get(index);
     }
 
+    /// Returns the definition of the command that these arguments were parsed for.
     public CommandUsage usage() {
         return usage;
     }
 
-    /// docker's error for an invalid value of an option.
+    /// Returns docker's usage error, with exit code 125, for an invalid option value.
     public CommandFailure invalid(String flag, String value, String reason) {
         for (Flag known : usage.flags()) {
             if (known.name().equals(flag)) {
@@ -142,7 +149,7 @@ public final class Arguments {
         throw new IllegalStateException("no such flag: " + flag);
     }
 
-    /// Separates options and arguments.
+    /// Splits command line words into options and positional arguments.
     static final class Reader {
         private final Map<String, List<String>> values = new LinkedHashMap<>();
         private final List<String> operands = new ArrayList<>();
@@ -181,6 +188,7 @@ public final class Arguments {
             }
         }
 
+        /// Parses the `--name` option at an index, and returns the number of words consumed.
         private int readLongFlag(List<String> words, int at) throws CommandFailure {
             String word = words.get(at).substring(2);
             int equals = word.indexOf('=');
@@ -204,6 +212,7 @@ public final class Arguments {
             return 2;
         }
 
+        /// Parses single-letter options such as `-dq` at an index, and returns the number of words consumed.
         private int readShorthands(List<String> words, int at) throws CommandFailure {
             String letters = words.get(at).substring(1);
             for (int i = 0; i < letters.length(); i++) {
@@ -269,7 +278,8 @@ public final class Arguments {
         }
     }
 
-    /// The values `name=value` of an option, in their order; a name alone has an empty value.
+    /// Returns the `name=value` values of a repeatable option as an ordered map. A name without `=` has an empty
+    /// value.
     public Map<String, String> pairs(String flag) {
         var pairs = new LinkedHashMap<String, String>();
         for (String pair : all(flag)) {

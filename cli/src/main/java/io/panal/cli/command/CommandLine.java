@@ -13,23 +13,25 @@ public final class CommandLine {
     private final Sections sections;
     private final Subcommand.Lookup lookup;
 
-    /// The program's commands, in the groups of its help.
+    /// The top-level command names, grouped into the sections of the help.
     ///
-    /// @param titles one for each group
+    /// @param titles the heading of each section
     public record Sections(List<String> titles, List<List<String>> names) {}
 
+    /// Creates a dispatcher from the program's usage, the help sections, and the lookup for top-level commands.
     public CommandLine(CommandUsage root, Sections sections, Subcommand.Lookup lookup) {
         this.root = root;
         this.sections = sections;
         this.lookup = lookup;
     }
 
-    /// The options before the command; its operands are the command's words.
+    /// Parses the global options before the command. The result's operands are the command's words.
     public Arguments parseGlobals(List<String> words) throws CommandFailure {
         return Arguments.read(root, words);
     }
 
-    /// Runs the words after the global options.
+    /// Runs the command that follows the global options, and returns the exit code. Prints the help if there is no
+    /// command.
     public int run(List<String> words, Session session) throws CommandFailure, IOException {
         if (words.isEmpty()) {
             session.out().print(rootHelp());
@@ -61,7 +63,8 @@ public final class CommandLine {
         return leaf.action().run(arguments, session);
     }
 
-    /// Whether the command's own arguments contain `--help`.
+    /// Returns whether the command's own arguments contain `--help` or `-h`, and prints a deprecation warning for
+    /// `-h`.
     private static boolean isHelpRequested(List<String> words, CommandUsage usage, Session session) {
         for (int i = 0; i < words.size(); i++) {
             String word = words.get(i);
@@ -79,7 +82,7 @@ public final class CommandLine {
         return false;
     }
 
-    /// Whether a word may be the value of the previous option.
+    /// Returns whether the word at an index may be the value of the preceding option.
     private static boolean isValue(List<String> words, int at) {
         return at > 0 && words.get(at - 1).startsWith("-") && words.get(at - 1).indexOf('=') < 0;
     }
@@ -112,7 +115,8 @@ public final class CommandLine {
         return run(found.get(), words.subList(1, words.size()), session);
     }
 
-    /// Moves options from before a subcommand to after it, where they are parsed.
+    /// Runs a subcommand that is preceded by the group's shared options, by moving the options after the
+    /// subcommand.
     private int runWithSharedOptions(Subcommand.Group group, List<String> words, Session session)
             throws CommandFailure, IOException {
         var arity = new CommandUsage.Arity(0, Integer.MAX_VALUE, true);
@@ -150,7 +154,7 @@ public final class CommandLine {
         return run(found.get(), List.of("--help"), session);
     }
 
-    /// The help of the program.
+    /// Returns the output of `panal --help`.
     public String rootHelp() {
         var out = new StringBuilder(root.line())
                 .append("\n\n")
@@ -168,7 +172,7 @@ public final class CommandLine {
                 .toString();
     }
 
-    /// The command that the words select so far.
+    /// Returns the command or group that the words typed so far select.
     private Optional<Subcommand> findCommand(List<String> words) {
         Optional<Subcommand> command = lookup.find(words.getFirst());
         for (String word : words.subList(1, words.size())) {
@@ -179,14 +183,15 @@ public final class CommandLine {
         return command;
     }
 
-    /// The arguments in the usage line of the selected command; empty without one.
+    /// Returns the argument part of the selected command's usage line; an empty string if the words select no
+    /// runnable command.
     public String operands(List<String> words) {
         return !words.isEmpty() && findCommand(words).orElse(null) instanceof Subcommand.Leaf leaf
                 ? leaf.usage().operands()
                 : "";
     }
 
-    /// All possible next words, for completion: subcommands of a group, options of a command.
+    /// Returns the candidates for shell completion: the subcommands of a group, or the options of a command.
     public List<String> completions(List<String> words) {
         var found = new ArrayList<String>();
         if (words.isEmpty()) {

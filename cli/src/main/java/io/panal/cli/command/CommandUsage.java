@@ -3,18 +3,18 @@ package io.panal.cli.command;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A command's name, arguments and description.
+/// Defines a command's name, arguments, options and description.
 ///
-/// @param path all words, beginning with the program's name, such as `panal service ls`
+/// @param path the full command, such as `panal service ls`
 /// @param operands the rest of the usage line, such as `[OPTIONS] SERVICE`
 /// @param summary a description, whose first line also appears in the list of commands
-/// @param aliases its other full names
-/// @param options its options, one in each line, as in the help: `-q, --quiet` or `--name string`, three blanks and
-/// a description; lines that begin with a blank continue the description
-/// @param arity the number of arguments
+/// @param aliases the command's other full names
+/// @param options the options, one per line as in the help: `-q, --quiet` or `--name string`, three spaces and a
+///     description; a line that begins with a space continues the description
+/// @param arity the allowed number of arguments
 public record CommandUsage(
         String path, String operands, String summary, List<String> aliases, String options, Arity arity) {
-    /// The `--format` of a list.
+    /// The definition and help of `--format` for list commands.
     public static final String TABLE_FORMAT = """
             --format string   Format output using a custom template:
              'table':            Print output in table format with column headers (default)
@@ -24,7 +24,7 @@ public record CommandUsage(
              Refer to https://docs.docker.com/go/formatting/ for more information about formatting output with templates
             """;
 
-    /// The `--format` of an inspection.
+    /// The definition and help of `--format` for inspect commands.
     public static final String INSPECT_FORMAT = """
             -f, --format string   Format output using a custom template:
              'json':             Print in JSON format
@@ -34,34 +34,35 @@ public record CommandUsage(
 
     private static final String HELP_GAP = "   ";
 
-    /// The number of arguments.
+    /// The allowed number of positional arguments of a command.
     ///
-    /// @param most `Integer.MAX_VALUE` without a limit
+    /// @param most the maximum; `Integer.MAX_VALUE` for no limit
     /// @param optionsFirst whether options end at the first argument, because the rest belongs to another command
     public record Arity(int least, int most, boolean optionsFirst) {
         public static final Arity NONE = new Arity(0, 0, false);
         public static final Arity ANY = new Arity(0, Integer.MAX_VALUE, false);
         public static final Arity ONE = new Arity(1, 1, false);
         public static final Arity TWO = new Arity(2, 2, false);
+        /// The arity of a command that needs at least one argument.
         public static final Arity SOME = new Arity(1, Integer.MAX_VALUE, false);
     }
 
-    /// A command without aliases.
+    /// Defines a command without aliases.
     public static CommandUsage of(String path, String operands, String summary, String options, Arity arity) {
         return new CommandUsage(path, operands, summary, List.of(), options, arity);
     }
 
-    /// The last word of the path.
+    /// Returns the last word of the command, such as `ls` for `panal service ls`.
     public String name() {
         return path.substring(path.lastIndexOf(' ') + 1);
     }
 
-    /// The usage line.
+    /// Returns the `Usage:` line of the command's help.
     String line() {
         return "Usage:  " + path + (operands.isEmpty() ? "" : " " + operands);
     }
 
-    /// The options in the order of the help.
+    /// Parses the option definitions, in the order of the help.
     public List<Flag> flags() {
         var flags = new ArrayList<Flag>();
         for (String line : lines(options)) {

@@ -7,7 +7,7 @@ import java.util.Locale;
 public final class Confirmation {
     private Confirmation() {}
 
-    /// Whether the answer begins with y; the end of input means no.
+    /// Prints a question, and returns whether the user's reply begins with `y`. The end of input means no.
     public static boolean confirm(Session session, String question) throws IOException {
         session.out().print(question);
         session.out().flush();

@@ -5,7 +5,8 @@ import io.panal.client.session.CommandFailure;
 import java.util.List;
 import java.util.Set;
 
-/// Commands that the docker client has and `panal` does not. The error message tells the user the docker command.
+/// Recognizes the commands that the docker client has and `panal` lacks, so that the error can suggest the docker
+/// command.
 ///
 /// Source: `docker --help` of version 28.5.
 final class DockerOnlyCommands {
@@ -16,7 +17,8 @@ final class DockerOnlyCommands {
 
     private DockerOnlyCommands() {}
 
-    /// The error message for an unknown command.
+    /// Returns the error for an unknown command. For a docker-only command, the message includes the `docker`
+    /// invocation for the same daemon.
     static CommandFailure unknownCommandError(String program, List<String> words, Session session) {
         String first = words.getFirst();
         if (!COMMAND_NAMES.contains(first)) {

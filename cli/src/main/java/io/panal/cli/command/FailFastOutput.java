@@ -4,11 +4,11 @@ import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/// The process's standard output. The command ends when nobody reads it any more.
+/// Wraps stdout so that a failed write, such as to a broken pipe, ends the command.
 ///
-/// A print stream would ignore this failure, and a command that follows logs would never end.
+/// A `PrintStream` would ignore the failure, and a command that follows logs would never exit.
 public final class FailFastOutput extends FilterOutputStream {
-    /// Nobody reads the output any more.
+    /// Signals that the reader of stdout has closed the pipe.
     public static final class Closed extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -17,6 +17,7 @@ public final class FailFastOutput extends FilterOutputStream {
         }
     }
 
+    /// Wraps a stream so that failed writes throw the unchecked [Closed].
     public FailFastOutput(OutputStream out) {
         super(out);
     }

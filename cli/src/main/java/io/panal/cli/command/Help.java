@@ -2,11 +2,11 @@ package io.panal.cli.command;
 
 import java.util.List;
 
-/// Help texts in the docker client's format.
+/// Formats help texts like the docker client.
 public final class Help {
     private Help() {}
 
-    /// A command's help, wrapped to this width.
+    /// Returns a command's help, with option descriptions wrapped at `width` columns.
     public static String of(CommandUsage usage, int width) {
         var out = new StringBuilder(usage.line())
                 .append("\n\n")
@@ -90,8 +90,8 @@ public final class Help {
         return out.toString();
     }
 
-    /// The position of the line break in a text that is longer than `maxLength`; negative if the text may stay on
-    /// one line.
+    /// Returns the index at which to wrap a string that is longer than `maxLength`; negative if the string may
+    /// stay on one line.
     private static int findLineBreak(String text, int maxLength, int slop) {
         if (maxLength + slop > text.length()) {
             return -1;

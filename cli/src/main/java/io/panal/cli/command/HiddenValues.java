@@ -9,18 +9,20 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Decrypted values, which a command does not print.
+/// Tracks decrypted secret values, and redacts these values from a command's output.
 public final class HiddenValues {
     private static final String PLACEHOLDER = "(hidden)";
 
-    /// Shorter texts, such as `1`, are a part of many others.
+    /// The minimum length of a value that is redacted at every occurrence. Shorter values, such as `1`, occur
+    /// inside many unrelated strings.
     private static final int SUBSTRING_LENGTH_MIN = 4;
 
-    /// The longest first, because it may contain another.
+    /// The strings to redact, longest first, because a secret may contain a shorter secret.
     private final Set<String> secrets =
             new TreeSet<>(Comparator.comparingInt(String::length).reversed().thenComparing(Comparator.naturalOrder()));
 
-    /// Also hides the value's words, because a command is split into them, and a message escapes quotes.
+    /// Registers a value for redaction. The value's single words are registered too, because commands are split
+    /// into words and messages escape quotes.
     public void add(String value) {
         if (!value.isBlank()) {
             secrets.add(value);
@@ -30,12 +32,14 @@ public final class HiddenValues {
                 .forEach(secrets::add);
     }
 
-    /// To hide a name that the reader knows would tell that a variable has this value.
+    /// Exempts names that the user already knows from redaction. Redacting such a name would reveal that a secret
+    /// variable has that value.
     public void exempt(Collection<String> names) {
         names.forEach(secrets::remove);
     }
 
-    /// Whether a value of a compose file may have been made from one of these.
+    /// Returns whether a compose file value contains a registered secret. A short secret counts only as a whole
+    /// word.
     public boolean occursIn(String value) {
         return secrets.stream()
                 .filter(value::contains)
@@ -45,7 +49,7 @@ public final class HiddenValues {
                                 .find());
     }
 
-    /// A short value is replaced only where the message quotes it.
+    /// Replaces each registered secret in a message with `(hidden)`. A short secret is replaced only where quoted.
     public String mask(String message) {
         String masked = message;
         for (String text : secrets) {
@@ -56,7 +60,7 @@ public final class HiddenValues {
         return masked;
     }
 
-    /// Masks texts; bytes pass as they are.
+    /// Returns a stream that redacts secrets from printed strings. Raw bytes pass through unchanged.
     PrintStream wrap(PrintStream stream) {
         return new PrintStream(stream, false, stream.charset()) {
             @Override

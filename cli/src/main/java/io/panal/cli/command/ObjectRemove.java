@@ -9,6 +9,7 @@ import java.util.List;
 
 /// An `rm` for several objects, which continues after an error and reports all errors at the end.
 public record ObjectRemove(Operation operation) implements Subcommand.Action {
+    /// Returns an `rm` command that sends the delete operation for each argument.
     public static Subcommand command(CommandUsage usage, Operation operation) {
         return new Subcommand.Leaf(usage, new ObjectRemove(operation));
     }

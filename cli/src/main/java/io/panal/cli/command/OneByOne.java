@@ -10,13 +10,16 @@ import java.util.List;
 public final class OneByOne {
     private OneByOne() {}
 
-    /// The action on one object.
+    /// An action that a command applies to each object named on the command line.
     public interface ObjectAction {
+        /// Applies the action to the object with this name or ID.
         void apply(String reference) throws CommandFailure, IOException;
     }
 
-    /// @return 0, the exit code
-    /// @throws CommandFailure after the last object, with a line for each error
+    /// Applies the action to each object in order, continuing when the daemon rejects a request.
+    ///
+    /// @return the exit code 0
+    /// @throws CommandFailure after the last object, with one line per rejection
     public static int run(List<String> references, ObjectAction action) throws CommandFailure, IOException {
         List<String> errors = new ArrayList<>();
         for (String reference : references) {

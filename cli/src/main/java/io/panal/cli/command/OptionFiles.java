@@ -6,10 +6,13 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
-/// Reads the files in options.
+/// Reads files whose paths are passed as command line options.
 public final class OptionFiles {
     private OptionFiles() {}
 
+    /// Returns the content of a UTF-8 file.
+    ///
+    /// @throws CommandFailure with docker's message if the file is missing or unreadable
     public static String read(String path) throws CommandFailure {
         try {
             return Files.readString(Path.of(path));

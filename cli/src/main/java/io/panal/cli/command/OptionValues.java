@@ -6,13 +6,13 @@ import io.panal.core.text.Sizes;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 
-/// Parses option values as Go does.
+/// Validates option values with Go's parsing rules and error messages.
 final class OptionValues {
     private static final BigInteger UINT64_LIMIT = BigInteger.ONE.shiftLeft(64);
 
     private OptionValues() {}
 
-    /// Go's error message if a value does not match its type; otherwise empty.
+    /// Returns Go's error message if a value is invalid for the option type, or an empty string if valid.
     static String validationError(String type, String value) {
         return switch (type) {
             case "" -> Booleans.parse(value).isPresent() ? "" : Booleans.parseError(value);

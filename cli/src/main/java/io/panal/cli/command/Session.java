@@ -26,11 +26,12 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// One run of the program: its environment, streams and daemon.
+/// The context of one CLI invocation: environment variables, standard streams, and the lazily opened connection to
+/// the daemon.
 public final class Session implements ClientSession, AutoCloseable {
     private static final String PANAL_SOCKET = "/run/panal/docker.sock";
     private static final String DOCKER_SOCKET = "/var/run/docker.sock";
-    /// Any of these paths shows that the daemon is installed, also while it is stopped and has no socket.
+    /// The paths that indicate an installed Panal daemon, even if the daemon is stopped and has no socket.
     private static final List<String> DAEMON_PATHS = List.of(
             PANAL_SOCKET,
             "/usr/lib/systemd/system/panal.service",
@@ -47,18 +48,18 @@ public final class Session implements ClientSession, AutoCloseable {
     private @Nullable ParallelRequests requests;
     private boolean isHidingValues;
 
-    /// The program's connection to its environment.
+    /// The CLI's access to the network and to time, which the simulator replaces.
     ///
-    /// @param dial creates a transport to the daemon at an address, without sending anything yet
-    /// @param elapsed monotonic time
-    /// @param connections how many a command may open to send requests in parallel
+    /// @param dial the factory for a transport to a daemon, which sends nothing yet
+    /// @param elapsed the monotonic clock
+    /// @param connections the maximum number of connections for a command's parallel requests
     public record Dependencies(
             Function<DaemonAddress, EngineTransport> dial,
             InstantSource clock,
             Supplier<Duration> elapsed,
             Sleeper pause,
             int connections) {
-        /// The real environment.
+        /// The production dependencies: HTTP connections, the system clock and `Thread.sleep`.
         public static final Dependencies REAL = new Dependencies(
                 HttpConnection::new,
                 InstantSource.system(),
@@ -66,7 +67,7 @@ public final class Session implements ClientSession, AutoCloseable {
                 Thread::sleep,
                 ParallelRequests.CONNECTIONS);
 
-        /// Surroundings without parallel requests.
+        /// Creates dependencies that allow a single connection, and so no parallel requests.
         public Dependencies(
                 Function<DaemonAddress, EngineTransport> dial,
                 InstantSource clock,
@@ -76,12 +77,15 @@ public final class Session implements ClientSession, AutoCloseable {
         }
     }
 
-    /// Lets time pass.
+    /// Sleeps in real or simulated time.
     @FunctionalInterface
     public interface Sleeper {
+        /// Blocks the calling thread for the duration.
         void sleep(Duration duration) throws InterruptedException;
     }
 
+    /// Creates the context for one invocation, without connecting to the daemon.
+    ///
     /// @param options the global options (`-H`, `--tlsverify`, ...)
     public Session(Map<String, String> environment, Streams streams, Arguments options, Dependencies dependencies) {
         this.environment = environment;
@@ -90,9 +94,9 @@ public final class Session implements ClientSession, AutoCloseable {
         this.dependencies = dependencies;
     }
 
-    /// The standard streams.
+    /// The stdin, stdout and stderr of a command.
     ///
-    /// @param isTerminal whether the output goes to a terminal
+    /// @param isTerminal whether stdout is a terminal
     public record Streams(InputStream in, PrintStream out, PrintStream err, boolean isTerminal) {}
 
     @Override
@@ -105,7 +109,8 @@ public final class Session implements ClientSession, AutoCloseable {
         return isHidingValues ? hidden.wrap(streams.err()) : streams.err();
     }
 
-    /// From now on, differences have no values, and the streams mask those of [#hidden].
+    /// Enables redaction for the rest of the command: diffs omit values, and stdout and stderr mask the secrets in
+    /// [#hidden].
     public void hideValues() {
         isHidingValues = true;
     }
@@ -115,20 +120,22 @@ public final class Session implements ClientSession, AutoCloseable {
         return isHidingValues;
     }
 
+    /// Returns the secret values that must not appear in this command's output.
     public HiddenValues hidden() {
         return hidden;
     }
 
+    /// Returns the command's stdin.
     public InputStream in() {
         return streams.in();
     }
 
-    /// An environment variable, or empty.
+    /// Returns the value of an environment variable, or an empty string if unset.
     public String variable(String name) {
         return environment.getOrDefault(name, "");
     }
 
-    /// All variables of the environment.
+    /// Returns all environment variables.
     public Map<String, String> environment() {
         return environment;
     }
@@ -177,8 +184,12 @@ public final class Session implements ClientSession, AutoCloseable {
         dependencies.pause().sleep(duration);
     }
 
-    /// The context that the docker client would use: `--context`; none with `-H` or `DOCKER_HOST`;
-    /// `DOCKER_CONTEXT`; that of `docker context use`.
+    /// Returns the name of the Docker context that the docker client would use.
+    ///
+    /// The precedence is: `--context`; the default context if `-H` or `DOCKER_HOST` is set; `DOCKER_CONTEXT`; the
+    /// choice of `docker context use`.
+    ///
+    /// @throws CommandFailure if both `--host` and `--context` are set, or the configuration is unreadable
     public String context() throws CommandFailure {
         if (options.has("context") && !options.text("context").isEmpty()) {
             if (options.has("host")) {
@@ -198,7 +209,7 @@ public final class Session implements ClientSession, AutoCloseable {
         }
     }
 
-    /// The address of the daemon.
+    /// Resolves the daemon's address from the Docker context, `-H`, `DOCKER_HOST` or the default socket.
     public DaemonAddress endpoint() throws CommandFailure {
         List<String> hosts = options.all("host");
         if (hosts.size() > 1) {
@@ -217,8 +228,8 @@ public final class Session implements ClientSession, AutoCloseable {
         return endpoint(host.isEmpty() ? defaultHost() : host, options);
     }
 
-    /// The daemons in a command's own `--host` options, with its own `--tls...` options. Without `--host`, this
-    /// run's daemon.
+    /// Returns the daemon addresses from a command's own `--host` and `--tls...` options. Without `--host`,
+    /// returns this session's daemon.
     public List<DaemonAddress> endpoints(Arguments options) throws CommandFailure {
         if (!options.has("host")) {
             return List.of(endpoint());
@@ -238,7 +249,8 @@ public final class Session implements ClientSession, AutoCloseable {
         }
     }
 
-    /// Returns the default daemon's address: Docker's only on a host that has nothing of Panal's daemon.
+    /// Returns the default daemon address: Panal's socket, unless this host has Docker's socket and no trace of
+    /// Panal's daemon.
     public String defaultHost() {
         return defaultHost(path -> Files.exists(Path.of(path)));
     }
@@ -274,7 +286,8 @@ public final class Session implements ClientSession, AutoCloseable {
         return path.isEmpty() ? configuration() : Path.of(path);
     }
 
-    /// The client's configuration directory: `--config`, `DOCKER_CONFIG`, or `.docker` in the home directory.
+    /// Returns the client's configuration directory: `--config`, `DOCKER_CONFIG`, or `.docker` in the home
+    /// directory.
     public Path configuration() {
         if (options.has("config")) {
             return Path.of(options.text("config"));

@@ -5,15 +5,15 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/// A word of the command line and its action.
+/// A node of the command tree: a runnable command or a group of commands.
 public sealed interface Subcommand {
-    /// The word itself.
+    /// Returns the word that selects this command, such as `ls`.
     String name();
 
-    /// A one-line description for the list of commands.
+    /// Returns a one-line description for the list of commands.
     String summary();
 
-    /// A command with an action.
+    /// A runnable command: the usage definition and the action that implements the command.
     record Leaf(CommandUsage usage, Action action) implements Subcommand {
         @Override
         public String name() {
@@ -26,13 +26,13 @@ public sealed interface Subcommand {
         }
     }
 
-    /// A group of commands. They are created when they are needed.
+    /// A group of lazily created subcommands, such as `panal service`.
     ///
-    /// @param path the words up to here, beginning with the program's name
-    /// @param shared options that may precede the command, in the format of [CommandUsage#options]; those that the
-    ///   command has too are passed to it
+    /// @param path the full command, beginning with the program's name
+    /// @param shared the options that may precede the subcommand, in the format of [CommandUsage#options]; each is
+    ///     passed on if the subcommand defines the same option
     record Group(String path, String summary, List<String> names, Lookup lookup, String shared) implements Subcommand {
-        /// A group without options.
+        /// Creates a command group without shared options.
         public Group(String path, String summary, List<String> names, Lookup lookup) {
             this(path, summary, names, lookup, "");
         }
@@ -43,18 +43,21 @@ public sealed interface Subcommand {
         }
     }
 
-    /// Finds a command by its name or alias.
+    /// Finds commands by name or alias.
     @FunctionalInterface
     interface Lookup {
+        /// Returns the command with this name or alias; empty if unknown.
         Optional<Subcommand> find(String name);
     }
 
-    /// A command's action.
+    /// The implementation of a runnable command.
     @FunctionalInterface
     interface Action {
+        /// Executes the command with the parsed arguments.
+        ///
         /// @return the program's exit code
         /// @throws CommandFailure if the action fails
-        /// @throws IOException if the daemon refuses or cannot be reached; the message is for the user
+        /// @throws IOException if the daemon rejects a request or is unreachable; the message is for the user
         int run(Arguments arguments, Session session) throws CommandFailure, IOException;
     }
 }

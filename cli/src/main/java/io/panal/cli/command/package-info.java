@@ -1,6 +1,6 @@
-/// Commands, options and help texts, by the docker client's rules.
+/// Parses commands and options and formats help, following the docker client's rules.
 ///
-/// **Invariant:** parses command lines and prints answers, but does not know what commands do.
+/// **Invariant:** parses command lines and prints responses, but is independent of what any command does.
 @NullMarked
 package io.panal.cli.command;
 

@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Tries this host's connections to the other nodes, which no daemon does all the time: each port, and large packets.
+/// Tests this host's connectivity to the other nodes: each TCP port, and the path MTU. No daemon monitors this
+/// continuously.
 final class ConnectionChecks {
     private static final int DEFAULT_TRANSFER_PORT = 7946;
     /// The size of the IP and ICMP headers.
@@ -14,7 +15,7 @@ final class ConnectionChecks {
 
     private ConnectionChecks() {}
 
-    /// Checks whether other nodes accept connections from this host, and whether full-size packets reach them.
+    /// Checks that each ready node accepts connections and full-size packets from this host.
     static List<Finding> checkNodes(InspectedHost host, List<JsonObject> nodes) {
         List<Finding> findings = new ArrayList<>();
         Set<String> checkedAddresses = new TreeSet<>();
@@ -51,7 +52,7 @@ final class ConnectionChecks {
         }
     }
 
-    /// The TCP ports on which a node listens.
+    /// Returns the TCP ports on which a node listens: the transfer port, and the manager port for a manager.
     private static List<Integer> ports(JsonObject node) {
         int transfer = node.has("Description.TransferPort") ? (int) node.number("Description.TransferPort") : DEFAULT_TRANSFER_PORT;
         String manager = node.text("ManagerStatus.Addr");
@@ -60,7 +61,7 @@ final class ConnectionChecks {
                 : List.of(transfer);
     }
 
-    /// The MTU of the interface that leads there; 0 if unknown.
+    /// Returns the MTU of the interface that routes to the address; 0 if unknown.
     private static int mtu(InspectedHost host, String address) {
         String route = host.run("ip", "route", "get", address).out();
         String device = route.replaceFirst("(?s).* dev (\\S+).*", "$1");

@@ -41,7 +41,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// `panal doctor`: checks this host's installation, and shows the daemon's list of problems.
+/// Implements `panal doctor`, which checks this host's installation and prints the daemon's list of problems.
 public final class DoctorCommand implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal doctor",
@@ -62,6 +62,7 @@ public final class DoctorCommand implements Subcommand.Action {
         this.host = host;
     }
 
+    /// Returns the command `panal doctor` for the local host.
     public static Subcommand command() {
         return new Subcommand.Leaf(USAGE, new DoctorCommand(InspectedHost.local()));
     }
@@ -106,9 +107,9 @@ public final class DoctorCommand implements Subcommand.Action {
         return checks.values().stream().flatMap(List::stream).allMatch(Finding::isNote) ? 0 : 1;
     }
 
-    /// Permits the daemon to open the firewall, and has it do so at once.
+    /// Implements `--fix`: permits the daemon to open the firewall, and requests an immediate network repair.
     ///
-    /// @param report receives a line for each change
+    /// @param report a callback that receives one line per change
     private void fix(Session session, boolean isLocal, Consumer<String> report) throws CommandFailure, IOException {
         if (!isLocal) {
             throw CommandFailure.because("--fix changes the host on which it runs: run it on the node itself");
@@ -142,7 +143,8 @@ public final class DoctorCommand implements Subcommand.Action {
         checks.put("ports", PortChecks.findConflicts(host));
     }
 
-    /// A daemon that hangs is what this command must report, not share.
+    /// Runs a daemon request with a 25-second timeout, so that the command reports a hung daemon instead of
+    /// hanging too.
     private static <T> T callWithTimeout(Callable<T> request) throws IOException {
         var response = new FutureTask<>(request);
         Thread.ofPlatform().daemon().start(response);
@@ -157,15 +159,16 @@ public final class DoctorCommand implements Subcommand.Action {
         }
     }
 
-    /// Only what was observed gets a line, because a line without a problem says ok.
+    /// Adds the daemon's problems and the connectivity results to `checks`. Only checks that really ran get an
+    /// entry, because an empty entry is printed as ok.
     ///
-    /// @return whether the node is in a swarm of which it knows only itself
+    /// @return whether the node is in a swarm, but could report only local problems
     private boolean runDaemonChecks(EngineClient engine, boolean isLocal, Map<String, List<Finding>> checks) throws IOException {
         ProblemList list = callWithTimeout(() -> ProblemList.read(engine, true))
                 .orElseThrow(() -> new IOException("this daemon lists no problems: it is Docker, or an older Panal"));
         boolean isInSwarm = !list.node().isEmpty();
         if (isInSwarm) {
-            // It may have other ports than the default ones.
+            // A node in a swarm may use non-default ports.
             checks.remove("ports");
         }
         Kind last = list.isOfSwarm() ? Kind.SERVICES : isInSwarm ? Kind.PEERS : Kind.NETWORKS;
@@ -228,7 +231,7 @@ public final class DoctorCommand implements Subcommand.Action {
                         .toList());
     }
 
-    /// What follows from another problem stands under that one.
+    /// Prints the result of each check, with consequential problems indented under the root cause.
     private static void print(Session session, Map<String, List<Finding>> checks) {
         checks.forEach((name, findings) -> {
             if (findings.isEmpty()) {
@@ -265,8 +268,8 @@ public final class DoctorCommand implements Subcommand.Action {
                 .formatted(finding.isNote() ? "note" : "WRONG", check, finding.description(), since, finding.remedy());
     }
 
-    /// The address of a check's entry in the manual: in the source tree that the program runs from, or else where the
-    /// package puts it.
+    /// Returns the URL of a check's entry in the manual: in the source tree that the program runs from, or else in
+    /// the installed package.
     private static String manualUrl(String check, Session session) {
         Path source = Path.of(session.variable("PANAL_LAUNCHER"), "docs/reference/problems.md");
         Path page = source.isAbsolute() && Files.exists(source) ? source : INSTALLED_PAGE;

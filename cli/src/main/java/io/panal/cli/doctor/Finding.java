@@ -3,12 +3,12 @@ package io.panal.cli.doctor;
 import io.panal.client.json.JsonObject;
 import java.util.Optional;
 
-/// A problem.
+/// A problem that `panal doctor` reports.
 ///
-/// @param description one sentence
-/// @param remedy a command that solves it, or other advice
-/// @param listed its entry in the daemon's list of problems; empty if this command has found it on its host
-/// @param cause the id of the listed problem from which it follows
+/// @param description the problem, in one sentence
+/// @param remedy a command that fixes the problem, or other advice
+/// @param listed the entry in the daemon's list of problems; empty if a local check found the problem
+/// @param cause the ID of the listed problem that causes this problem
 record Finding(String description, String remedy, JsonObject listed, Optional<String> cause) {
     Finding(String description, String remedy) {
         this(description, remedy, JsonObject.empty(), Optional.empty());

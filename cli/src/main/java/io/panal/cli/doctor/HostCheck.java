@@ -2,15 +2,16 @@ package io.panal.cli.doctor;
 
 import java.util.Locale;
 
-/// The checks that only `panal doctor` makes, on the host where it runs. The daemon's list of problems lacks them.
+/// The local checks that only `panal doctor` runs, and that the daemon's list of problems lacks.
 ///
-/// The comment of each constant is its entry in the manual, `docs/reference/problems.md`; links are relative to that.
+/// The comment of each constant is an entry in the manual, `docs/reference/problems.md`; links are relative to
+/// that file.
 enum HostCheck {
-    /// One of containerd, runc, nft, ip and rsync is missing, or runc has a known way for a container to
-    /// escape to the host. The runc of Debian 12 and of Debian 13 has such ways.
+    /// A required program (containerd, runc, nft, ip or rsync) is missing, or runc has a known container escape
+    /// vulnerability. The runc of Debian 12 and of Debian 13 has such vulnerabilities.
     ///
     /// Install the package that the message names. For runc, install version 1.2.8, 1.3.3, 1.4.0 or a later
-    /// one of these series, or crun 1.27 or later, before you run images that you do not trust.
+    /// version of these series, or crun 1.27 or later, before you run untrusted images.
     PROGRAMS,
     /// The kernel is older than Linux 5.10.
     ///
@@ -26,7 +27,7 @@ enum HostCheck {
     ///
     /// Run `modprobe nf_tables`.
     NFTABLES,
-    /// The kernel has no control groups for processor, memory or processes, so containers cannot be limited.
+    /// The kernel has no cgroups for CPU, memory or processes, so containers cannot be limited.
     ///
     /// Add `cgroup_enable=memory` to the kernel's command line, and reboot.
     CONTROL_GROUPS,
@@ -38,7 +39,7 @@ enum HostCheck {
     /// `--opt com.docker.network.driver.mtu=BYTES`.
     CONNECTIONS_TO_OTHER_NODES;
 
-    /// Its name in the command's output.
+    /// Returns the check's name in the output of `panal doctor`.
     String displayName() {
         return name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }

@@ -9,7 +9,8 @@ import java.util.regex.Pattern;
 
 /// Checks a host's clock, disk and programs.
 final class HostChecks {
-    /// Percent. With less free space, the next image may fill the disk.
+    /// The percentage of free space or inodes below which a disk is reported, because the next image may fill the
+    /// disk.
     private static final int FREE_PERCENT_MIN = 5;
 
     private static final Map<String, String> PACKAGES_BY_PROGRAM = new TreeMap<>(
@@ -17,7 +18,7 @@ final class HostChecks {
 
     private static final Pattern RUNC_VERSION = Pattern.compile("runc version (\\S+)");
 
-    /// runc's advisories of 5 November 2025, fixed in 1.2.8, 1.3.3 and 1.4.0-rc.3.
+    /// The container escapes in runc's advisories of 5 November 2025, fixed in 1.2.8, 1.3.3 and 1.4.0-rc.3.
     private static final List<String> RUNC_ESCAPE_CVES = List.of("CVE-2025-31133", "CVE-2025-52565", "CVE-2025-52881");
 
     private static final String UNSAFE_RUNC =
@@ -25,7 +26,8 @@ final class HostChecks {
 
     private HostChecks() {}
 
-    /// Certificates have a validity period, and a correct clock makes the logs of several nodes comparable.
+    /// Reports a clock that is not synchronised by NTP. Certificate validity and the comparison of logs across
+    /// nodes depend on the correct time.
     static List<Finding> checkClock(InspectedHost host) {
         InspectedHost.Outcome outcome = host.run("timedatectl", "show", "--property=NTPSynchronized", "--value");
         return outcome.out().strip().equals("no")
@@ -33,6 +35,8 @@ final class HostChecks {
                 : List.of();
     }
 
+    /// Reports a disk that rejects writes, or is nearly out of space or inodes.
+    ///
     /// @param data the daemon's data root
     static List<Finding> checkDisk(InspectedHost host, String data) {
         String place = host.has(data) ? data : "/";
@@ -60,9 +64,10 @@ final class HostChecks {
         return findings;
     }
 
-    /// The fifth word in the second line, as defined by POSIX.
+    /// Parses the used percentage from the output of `df -P`: the fifth field of the second line, as defined by
+    /// POSIX.
     ///
-    /// @return 0 for file systems that do not report it
+    /// @return 0 for file systems that report no percentage
     private static int parseUsedPercent(InspectedHost.Outcome response) {
         List<String> lines = response.out().lines().toList();
         String[] words = lines.size() < 2 ? new String[0] : lines.get(1).strip().split("\\s+", -1);
@@ -83,7 +88,8 @@ final class HostChecks {
         return findings;
     }
 
-    /// Distributions add fixes to old versions. Only their changelog can tell, and only if it names the advisory.
+    /// Reports a runc version with known container escapes. Distributions backport fixes, which can be detected
+    /// only if the package changelog names the CVE.
     static List<Finding> checkRunc(InspectedHost host) {
         String versionOutput = host.run("runc", "--version").out()
                 + host.run("/usr/sbin/runc", "--version").out();

@@ -10,17 +10,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// The parts of this host that the checks use.
+/// Gives the checks of `panal doctor` access to a host.
 ///
-/// @param root its file system
-/// @param programs runs programs
-/// @param reach tests whether another host answers on a port
+/// @param root the root of the file system
+/// @param programs the runner for external programs
+/// @param reach the probe for TCP ports of other hosts
 record InspectedHost(Path root, ProgramRunner programs, PortProbe reach) {
     private static final int TIMEOUT_MILLIS = 2000;
 
-    /// A program's exit code and output.
+    /// A program's exit code and combined output.
     ///
-    /// @param code 127 if the program does not exist, as in a shell
+    /// @param code the exit code; 127 if the program does not exist, as in a shell
     record Outcome(int code, String out) {
         static final Outcome MISSING = new Outcome(127, "");
 
@@ -33,17 +33,22 @@ record InspectedHost(Path root, ProgramRunner programs, PortProbe reach) {
         }
     }
 
+    /// Runs external programs on the inspected host.
     @FunctionalInterface
     interface ProgramRunner {
+        /// Runs a command line to completion, and returns the exit code and output.
         Outcome run(List<String> words);
     }
 
+    /// Tests whether TCP ports of other hosts are reachable.
     @FunctionalInterface
     interface PortProbe {
+        /// Returns whether a TCP connection attempt reaches the host. A refused connection counts as
+        /// reachable.
         boolean isReachable(String address, int port);
     }
 
-    /// The host of this process.
+    /// Returns the host on which this process runs.
     static InspectedHost local() {
         return new InspectedHost(Path.of("/"), InspectedHost::runProgram, InspectedHost::probePort);
     }
@@ -84,7 +89,7 @@ record InspectedHost(Path root, ProgramRunner programs, PortProbe reach) {
         return root.resolve(path.substring(1));
     }
 
-    /// The lines of a file; empty if it is unreadable.
+    /// Returns the lines of a file, or an empty list if the file is unreadable.
     List<String> lines(String path) {
         try {
             return Files.readAllLines(resolve(path), StandardCharsets.ISO_8859_1);

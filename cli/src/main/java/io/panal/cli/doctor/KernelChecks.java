@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Checks the kernel's features. Some can only be tested by using them, in a temporary network namespace.
+/// Checks the kernel's features. Some features can only be tested by use, in a temporary network namespace.
 final class KernelChecks {
     private static final List<String> REQUIRED_CONTROLLERS = List.of("cpu", "memory", "pids");
     private static final String MODPROBE_REMEDY =
@@ -22,7 +22,7 @@ final class KernelChecks {
                 .toList();
     }
 
-    /// Devices and file systems for networks and images.
+    /// Reports missing kernel support for overlayfs and, when run as root, for VXLAN, bridge and veth devices.
     static List<Finding> checkModules(InspectedHost host) {
         List<Finding> findings = new ArrayList<>();
         if (host.lines("/proc/filesystems").stream()
@@ -56,7 +56,8 @@ final class KernelChecks {
                 : List.of();
     }
 
-    /// Another check reports missing programs.
+    /// Returns whether a probe command ran and failed. A missing program does not count, because another check
+    /// reports missing programs.
     private static boolean isRefused(InspectedHost.Outcome outcome) {
         return !outcome.isSuccess() && !outcome.isMissing() && !outcome.out().contains("No such file or directory");
     }

@@ -4,12 +4,14 @@ import io.panal.kernel.system.PortOwners;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Finds other programs on a node's ports.
+/// Finds other programs that occupy the ports that a node needs.
 final class PortChecks {
     private static final String DAEMON_MAIN_CLASS = "io.panal.program.Main";
 
-    /// @param purpose the port's purpose
-    /// @param option chooses another port
+    /// A default port of a swarm node.
+    ///
+    /// @param purpose the port's use, for the message
+    /// @param option the setting that selects another port
     private record Port(String protocol, int number, String purpose, String option) {}
 
     private static final List<Port> PORTS = List.of(
@@ -19,7 +21,8 @@ final class PortChecks {
 
     private PortChecks() {}
 
-    /// Checks the default ports. A socket without a visible process may be one of Panal's overlays.
+    /// Reports each default port that another program occupies. A socket without a visible process is ignored, as
+    /// a possible overlay of Panal.
     static List<Finding> findConflicts(InspectedHost host) {
         var owners = new PortOwners(host.resolve("/proc"), host.resolve("/proc/net"));
         List<Finding> findings = new ArrayList<>();

@@ -1,6 +1,6 @@
-/// `panal doctor`: finds problems of a host and its swarm, and their solutions.
+/// Implements `panal doctor`, which finds problems of a host and the swarm, and suggests remedies.
 ///
-/// **Invariant:** changes nothing.
+/// **Invariant:** changes nothing without `--fix`.
 @NullMarked
 package io.panal.cli.doctor;
 

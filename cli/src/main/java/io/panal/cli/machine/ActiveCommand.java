@@ -8,7 +8,7 @@ import io.panal.client.session.CommandFailure;
 import io.panal.machines.model.MachineState;
 import java.io.IOException;
 
-/// `machine active`: prints the machine in DOCKER_HOST.
+/// Implements `machine active`, which prints the machine that `DOCKER_HOST` points to.
 final class ActiveCommand implements Subcommand.Action {
     private static final String OPTIONS = """
             -t, --timeout int   Timeout in seconds, default to 10s (accepted, not used)

@@ -8,7 +8,7 @@ import io.panal.client.session.CommandFailure;
 import io.panal.machines.model.MachineState;
 import java.io.IOException;
 
-/// `machine config`: prints the docker client's options for a machine.
+/// Implements `machine config`, which prints the docker client options for connecting to a machine.
 final class ConfigCommand implements Subcommand.Action {
     private ConfigCommand() {}
 

@@ -13,16 +13,18 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/// `machine scp`: copies between the host and a machine, or between machines, with tar.
+/// Implements `machine scp`, which copies files between the host and a machine, or between machines, through a tar
+/// pipe.
 final class CopyCommand implements Subcommand.Action {
     private static final String OPTIONS = """
             -d, --delta       Reduce amount of data sent over network by sending only the differences (accepted, not used)
             -q, --quiet       Disables the progress meter (there is none)
             -r, --recursive   Copy files recursively
             """;
-    /// Packs one path under its last name.
+    /// The shell script that writes a path to stdout as a tar archive, under the path's base name.
     private static final String PACK_SCRIPT = "cd \"$(dirname \"$1\")\" && exec tar -cf - \"$(basename \"$1\")\"";
-    /// Unpacks into an existing directory, or under a new name.
+    /// The shell script that extracts a tar archive from stdin into an existing directory, or else under a new
+    /// name.
     private static final String UNPACK_SCRIPT = """
             set -e
             if [ -d "$1" ]; then cd "$1" && exec tar -xf - --no-same-owner; fi
@@ -46,9 +48,9 @@ final class CopyCommand implements Subcommand.Action {
                 new CopyCommand());
     }
 
-    /// One end of a copy.
+    /// The source or destination of a copy.
     ///
-    /// @param machine empty for the host
+    /// @param machine the machine with the path; empty for the host
     private record Location(Optional<MachineName> machine, String path) {}
 
     @Override
@@ -83,7 +85,7 @@ final class CopyCommand implements Subcommand.Action {
         }
     }
 
-    /// scp's messages for missing files and missing `-r`.
+    /// Rejects a missing source, or a directory without `-r`, with scp's messages.
     private static void validateSource(Arguments arguments, Machines machines, Location source) throws CommandFailure, IOException {
         if (!testPath("-e", machines, source)) {
             throw CommandFailure.because("scp: %s: No such file or directory".formatted(source.path()));
@@ -94,6 +96,7 @@ final class CopyCommand implements Subcommand.Action {
         }
     }
 
+    /// Evaluates `test -e` or `test -d` for a path on the host or in a machine.
     private static boolean testPath(String test, Machines machines, Location end) throws IOException {
         if (end.machine().isPresent()) {
             var words = List.of("test", test, end.path());
@@ -107,7 +110,7 @@ final class CopyCommand implements Subcommand.Action {
         return end.machine().isPresent() ? machines.command(end.machine().get(), false, List.of(), words) : words;
     }
 
-    /// `[[user@]machine:]path`; the user is ignored, because the machine has its own.
+    /// Parses `[[user@]machine:]path`. The user is ignored, because each machine has a fixed user.
     private static Location parseLocation(String text, Machines machines) throws IOException {
         var colon = text.indexOf(':');
         if (colon < 0 || text.substring(0, colon).contains("/")) {

@@ -19,10 +19,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 
-/// `machine create`: docker-machine's options, for one or several machines.
+/// Implements `machine create`, which creates one or several machines with docker-machine's options.
 final class CreateCommand implements Subcommand.Action {
     private static final String DEFAULT_CIDR = "192.168.66.1/24";
-    /// VirtualBox allows 192.168.56.0/21 by default.
+    /// The default network of VirtualBox machines, within the range 192.168.56.0/21 that VirtualBox allows by
+    /// default.
     private static final String VIRTUALBOX_CIDR = "192.168.59.1/24";
 
     private static final List<String> ENGINE_FLAGS = List.of("insecure-registry", "label", "registry-mirror");
@@ -95,7 +96,7 @@ final class CreateCommand implements Subcommand.Action {
         return 0;
     }
 
-    /// With any other option, the new machine's daemon would crash again and again.
+    /// Rejects unsupported `--engine-opt` flags, which would put the new machine's daemon into a crash loop.
     private static void validateEngineOptions(List<String> flags) throws CommandFailure {
         for (String flag : flags) {
             String name = flag.split("=", 2)[0];
@@ -142,7 +143,8 @@ final class CreateCommand implements Subcommand.Action {
         return plans;
     }
 
-    /// The network that all machines of the storage share, if there is one.
+    /// Returns the network for new machines without `--cidr`: the subnet that all existing machines share, or else
+    /// a fixed default. VirtualBox always gets a fixed default.
     private static MachineSubnet defaultSubnet(String driver, Machines machines) throws IOException {
         if (driver.equals(Hypervisor.VIRTUALBOX.driverName())) {
             return MachineSubnet.parse(VIRTUALBOX_CIDR);
@@ -151,9 +153,10 @@ final class CreateCommand implements Subcommand.Action {
         return subnets.size() == 1 ? subnets.iterator().next() : MachineSubnet.parse(DEFAULT_CIDR);
     }
 
-    /// Values from options, or from docker-machine's environment variables.
+    /// Reads settings from options, falling back to docker-machine's environment variables.
     record Settings(Arguments arguments, Session session) {
-        /// The option, its other name, the variable, or the default, in this order.
+        /// Returns the first value that is set, among the option, the option's alias, the environment variable
+        /// and the default.
         String text(String flag, String alias, String variable, String defaultValue) {
             return arguments.has(flag) ? arguments.text(flag) : text(alias, variable, defaultValue);
         }

@@ -17,9 +17,10 @@ final class Drivers {
 
     private Drivers() {}
 
-    /// The driver's name.
+    /// Returns the driver name from `--driver` or `MACHINE_DRIVER`. Falls back to `local` if neither is set, or if
+    /// the requested VirtualBox is not installed.
     ///
-    /// @throws CommandFailure if the driver is unknown, or options of another one were given
+    /// @throws CommandFailure if the driver is unknown, or an option belongs to another driver
     static String choose(Arguments arguments, Session session) throws CommandFailure {
         var variable = session.variable("MACHINE_DRIVER");
         var driver = arguments.text("driver", variable.isEmpty() ? Driver.Local.NAME : variable);
@@ -43,7 +44,7 @@ final class Drivers {
         return driver;
     }
 
-    /// Refuses options without an effect, so that nobody relies on them.
+    /// Rejects options that have no effect with this driver, so that users do not rely on such options.
     private static void validateOptions(Arguments arguments, String driver) throws CommandFailure {
         for (var flag : arguments.usage().flags()) {
             if (arguments.has(flag.name())) {
@@ -55,6 +56,7 @@ final class Drivers {
         }
     }
 
+    /// Returns the reason why an option does not apply to the driver, or an empty string if the option applies.
     private static String refusal(String flag, String driver) {
         var isGeneric = driver.equals(Driver.Generic.NAME);
         if (isGeneric && HARDWARE_OPTIONS.contains(flag.replaceFirst("^virtualbox-", ""))) {
@@ -72,7 +74,7 @@ final class Drivers {
         return "";
     }
 
-    /// The same command with a driver that exists.
+    /// Returns the user's command line with the driver replaced by `local`, as a suggestion.
     private static String suggestCommand(Arguments arguments) {
         var line = new StringBuilder("panal machine create --driver ").append(Driver.Local.NAME);
         for (var flag : arguments.usage().flags()) {

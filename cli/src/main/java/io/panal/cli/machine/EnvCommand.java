@@ -10,7 +10,8 @@ import io.panal.machines.model.MachineName;
 import io.panal.machines.model.MachineState;
 import java.io.IOException;
 
-/// `machine env`: prints shell commands that connect the docker client to a machine, or disconnect it.
+/// Implements `machine env`, which prints shell commands that set or unset the docker client's environment
+/// variables for a machine.
 final class EnvCommand implements Subcommand.Action {
     private static final String OPTIONS = """
             --no-proxy       Add machine IP to NO_PROXY environment variable
@@ -78,7 +79,7 @@ final class EnvCommand implements Subcommand.Action {
         return text + shell.hint(originalCommand(arguments));
     }
 
-    /// The command as the user typed it, for the hint.
+    /// Reconstructs the command that the user typed, for the `eval` hint.
     private static String originalCommand(Arguments arguments) {
         var line = new StringBuilder("panal machine env");
         for (var flag : arguments.usage().flags()) {
@@ -91,7 +92,7 @@ final class EnvCommand implements Subcommand.Action {
         return line.toString();
     }
 
-    /// The list of hosts without a proxy. An existing lower-case variable keeps its name.
+    /// Computes the `NO_PROXY` variable for `--no-proxy`. An existing lowercase `no_proxy` is used instead.
     private record NoProxyVariable(Arguments arguments, Session session) {
         boolean isRequested() {
             return arguments.isOn("no-proxy");

@@ -61,7 +61,8 @@ final class GenericOptions {
         return new MachinePlan(MachineName.of(arguments.operand(0)), driver, engine, List.copyOf(names));
     }
 
-    /// The absolute path, because later commands may run in another directory.
+    /// Validates a file option and returns the absolute path, because later commands may run in another directory.
+    /// An empty value stays empty.
     static String resolveReadableFile(String option, String name) throws MachineFailure {
         if (name.isEmpty()) {
             return name;

@@ -9,7 +9,7 @@ import io.panal.client.json.Json;
 import io.panal.client.session.CommandFailure;
 import java.io.IOException;
 
-/// `machine inspect`: prints a machine's record in docker-machine's format.
+/// Implements `machine inspect`, which prints a machine's configuration in docker-machine's format.
 final class InspectCommand implements Subcommand.Action {
     private static final String OPTIONS = """
             -f, --format string   Format the output using the given go template

@@ -28,7 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/// `machine ls`: prints docker-machine's table. All engines are asked at the same time.
+/// Implements `machine ls`, which queries all engines concurrently and prints docker-machine's table.
 final class ListCommand implements Subcommand.Action {
     private static final String OPTIONS = """
             --filter list         Filter output based on conditions provided (driver, swarm, state, name, label)
@@ -78,7 +78,7 @@ final class ListCommand implements Subcommand.Action {
             throws CommandFailure, IOException {
         var queries = new LinkedHashMap<MachineName, Future<MachineListing>>();
         var listings = new ArrayList<MachineListing>();
-        // Do not close this: an engine that does not answer must not delay the list. Its thread ends with the
+        // Do not close the executor: an unresponsive engine must not delay the list. The threads end with the
         // program.
         var threads = CommandThreads.perTask();
         for (var name : machines.names()) {
@@ -168,7 +168,8 @@ final class ListCommand implements Subcommand.Action {
         return row;
     }
 
-    /// docker-machine printed the name of a classic Swarm here; Panal prints the machine's role in its swarm.
+    /// Returns the machine's swarm role for the `SWARM` column, where docker-machine printed the name of a classic
+    /// Swarm.
     static String role(MachineListing listing) {
         return listing.engine().map(ReportedEngine::swarmRole).orElse("");
     }

@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
-/// The conditions of `ls --filter`. Of each kind one must match, and all kinds must match.
+/// The conditions of `machine ls --filter`. Values of the same key are combined with OR, and different keys with
+/// AND.
 record ListFilters(
         List<String> drivers, List<String> states, List<Pattern> names, List<String> labels, List<String> roles) {
     static ListFilters parse(List<String> texts) throws CommandFailure {

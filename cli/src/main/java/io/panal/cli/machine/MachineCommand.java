@@ -33,7 +33,7 @@ public final class MachineCommand {
             "url",
             "version");
 
-    /// docker-machine's global options, accepted so that old commands work.
+    /// The global options of docker-machine, accepted and ignored so that old commands work.
     private static final String UNUSED_OPTIONS = """
             -D, --debug                   Enable debug mode (accepted, not used)
             --bugsnag-api-token string    BugSnag API token for crash reporting (accepted, not used)
@@ -47,7 +47,7 @@ public final class MachineCommand {
 
     private MachineCommand() {}
 
-    /// `machine` with all subcommands, which are created when they are needed.
+    /// Returns the command group `panal machine`, whose subcommands are created lazily.
     public static Subcommand command() {
         return new Subcommand.Group(
                 "panal machine", SUMMARY, NAMES, MachineCommand::find, Storages.STORAGE_PATH_OPTION + UNUSED_OPTIONS);

@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/// Runs the machine commands for the class cache, without creating a machine.
+/// Runs the machine commands to fill the JVM's class cache, without creating a machine.
 public final class MachineRehearsal {
     private static final List<List<String>> COMMANDS = List.of(
             List.of("machine", "ls"),
@@ -26,6 +26,7 @@ public final class MachineRehearsal {
 
     private MachineRehearsal() {}
 
+    /// Runs sample machine commands and a TLS request against a temporary directory, discarding the output.
     public static void run() throws IOException {
         var directory = Files.createTempDirectory("panal-rehearsal");
         try {

@@ -15,14 +15,16 @@ import java.util.concurrent.Future;
 final class ParallelActions {
     private ParallelActions() {}
 
-    /// The action on one machine.
+    /// An action that is run for each of several machines in parallel.
     @FunctionalInterface
     interface MachineAction {
+        /// Runs the action on the named machine.
         void apply(MachineName name) throws IOException;
     }
 
-    /// Runs the action on all machines. After the last has finished, it throws an exception with a line for each
-    /// failure.
+    /// Runs the action on all machines in parallel, and waits for all.
+    ///
+    /// @throws CommandFailure if any action failed, with one line per failure
     static void apply(List<MachineName> names, MachineAction action) throws CommandFailure {
         var futures = new ArrayList<Future<String>>();
         var reasons = new ArrayList<String>();
@@ -56,7 +58,8 @@ final class ParallelActions {
         }
     }
 
-    /// Prints each step; with several machines, after the machine's name.
+    /// Returns a progress listener that prints each step, prefixed with the machine's name if there are several
+    /// machines.
     static StepProgress progressPrinter(PrintStream out, int machines) {
         return (name, step) -> {
             var named = machines == 1 || step.contains("\"" + name + "\"") || step.startsWith("(" + name + ")");

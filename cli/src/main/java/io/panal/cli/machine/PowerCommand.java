@@ -10,7 +10,7 @@ import io.panal.machines.model.MachineName;
 import io.panal.machines.model.StepProgress;
 import java.io.IOException;
 
-/// `start`, `stop`, `restart` and `kill`, for several machines at once.
+/// Implements `machine start`, `stop`, `restart` and `kill`, for several machines in parallel.
 final class PowerCommand implements Subcommand.Action {
     private final PowerAction change;
 
@@ -18,8 +18,10 @@ final class PowerCommand implements Subcommand.Action {
         this.change = change;
     }
 
+    /// An operation that starts, stops, restarts or kills a machine.
     @FunctionalInterface
     private interface PowerAction {
+        /// Changes the power state of one machine, reporting each step to `progress`.
         void apply(Machines machines, MachineName name, StepProgress progress) throws IOException;
     }
 

@@ -13,7 +13,7 @@ import io.panal.machines.model.MachineState;
 import java.io.IOException;
 import java.time.Duration;
 
-/// Commands that print one line for each machine: `ip`, `status`, `url`, `version`.
+/// Implements `machine ip`, `status`, `url` and `version`, which print one line per machine.
 final class PropertyCommand implements Subcommand.Action {
     private static final String NAMES = "[OPTIONS] [NAME...]";
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -24,8 +24,10 @@ final class PropertyCommand implements Subcommand.Action {
         this.property = property;
     }
 
+    /// Reads one printable property of a machine, such as the IP address.
     @FunctionalInterface
     private interface Property {
+        /// Returns the property's value for the named machine.
         String read(MachineName name, Machines machines) throws IOException;
     }
 
@@ -51,7 +53,8 @@ final class PropertyCommand implements Subcommand.Action {
                 (name, machines) -> requireRunning(name, machines).require(name).url());
     }
 
-    /// Without a name, prints this program's own version.
+    /// Returns the command `machine version`, which prints each named machine's engine version, or Panal's own
+    /// version without a name.
     static Subcommand version() {
         var ofEngine = new PropertyCommand((name, machines) ->
                 requireRunning(name, machines).queryEngine(machines.require(name), TIMEOUT).version());

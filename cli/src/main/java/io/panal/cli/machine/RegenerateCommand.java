@@ -8,7 +8,7 @@ import io.panal.cli.command.Subcommand;
 import io.panal.client.session.CommandFailure;
 import java.io.IOException;
 
-/// `machine regenerate-certs`: creates a new server certificate.
+/// Implements `machine regenerate-certs`, which issues a new TLS server certificate for each machine.
 final class RegenerateCommand implements Subcommand.Action {
     private static final String OPTIONS = """
             -f, --force   Force rebuild and do not prompt

@@ -13,7 +13,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// `machine rm`: asks for confirmation, unless an option says otherwise.
+/// Implements `machine rm`, which removes machines after a confirmation that `-y` or `-f` skips.
 final class RemoveCommand implements Subcommand.Action {
     private static final String OPTIONS = """
             -f, --force   Remove local configuration even if machine cannot be removed, also implies an automatic yes (`-y`)
@@ -59,7 +59,8 @@ final class RemoveCommand implements Subcommand.Action {
         return 0;
     }
 
-    /// An existing server stays when its machine is removed.
+    /// Prints the consequences of removing the machines. An existing server of the driver `generic` is only
+    /// unregistered, not deleted.
     private static void warn(List<MachineName> names, Machines machines, Session session) {
         var others = names.size();
         for (var name : names) {

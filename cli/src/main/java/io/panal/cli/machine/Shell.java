@@ -27,7 +27,7 @@ enum Shell {
         this.comment = comment;
     }
 
-    /// The shell with this name or path, such as `fish` or `/bin/zsh`; by default a POSIX shell.
+    /// Returns the shell with this name or path, such as `fish` or `/bin/zsh`; by default a POSIX shell.
     static Shell of(String name) {
         return switch (name.substring(name.lastIndexOf('/') + 1).toLowerCase(Locale.ROOT)) {
             case "fish" -> FISH;
@@ -47,7 +47,7 @@ enum Shell {
         return unsetPrefix + name + unsetSuffix;
     }
 
-    /// Two comment lines that explain how to execute the printed commands.
+    /// Returns two comment lines that explain how to evaluate the command's output in this shell.
     String hint(String command) {
         var run = switch (this) {
             case POSIX -> "eval $(" + command + ")";

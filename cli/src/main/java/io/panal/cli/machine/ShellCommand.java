@@ -9,11 +9,13 @@ import io.panal.client.session.StandardStreams;
 import java.io.IOException;
 import java.util.List;
 
-/// `machine ssh`: opens a root shell in a machine, or runs one command and returns its exit status.
+/// Implements `machine ssh`, which opens a root shell in a machine, or runs one command and returns the exit
+/// status.
 ///
-/// Machines of namespaces need neither an SSH server nor keys: whoever may run this command is root on their host.
+/// Namespace-based machines need neither an SSH server nor keys: any user who can run this command is already root
+/// on the host.
 final class ShellCommand implements Subcommand.Action {
-    /// Bash if the host has it, as for root's login shell.
+    /// The script that starts a login shell: Bash if installed, like root's login shell, or else `sh`.
     private static final String LOGIN_SCRIPT = "[ -x /bin/bash ] && exec /bin/bash -l; exec /bin/sh -l";
     private static final String RUN_SCRIPT = "[ -x /bin/bash ] && exec /bin/bash -c \"$1\"; exec /bin/sh -c \"$1\"";
 

@@ -14,9 +14,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Finds the storage and the machines that a command refers to.
+/// Resolves the machine storage directory and the machines that a command refers to.
 final class Storages {
-    /// The default machine, as in docker-machine.
+    /// The name of the machine used when a command names none, as in docker-machine.
     private static final String DEFAULT_NAME = "default";
 
     static final String STORAGE_PATH_OPTION =
@@ -24,7 +24,7 @@ final class Storages {
 
     private Storages() {}
 
-    /// A command's usage with the common options.
+    /// Returns the usage of a `panal machine` subcommand, adding the common option `--storage-path`.
     static CommandUsage usage(String name, String operands, String summary, String options, Arity arity) {
         return CommandUsage.of("panal machine " + name, operands, summary, options + STORAGE_PATH_OPTION, arity);
     }
@@ -43,7 +43,7 @@ final class Storages {
         return MachineSite.forInstallation(storage, Path.of(home));
     }
 
-    /// The named machines, or the one called `default`.
+    /// Returns the machines named in the arguments, or else the machine called `default`.
     static List<MachineName> selectMachines(Arguments arguments, Machines machines) throws CommandFailure, IOException {
         var names = new ArrayList<MachineName>();
         for (var operand : arguments.operands()) {
@@ -55,7 +55,7 @@ final class Storages {
         return names;
     }
 
-    /// The named machine, or the one called `default`.
+    /// Returns the single machine named in the arguments, or else the machine called `default`.
     static MachineName selectMachine(Arguments arguments, Machines machines) throws CommandFailure, IOException {
         if (arguments.operands().size() > 1) {
             throw CommandFailure.because("Error: Expected one machine name as an argument");
@@ -63,7 +63,8 @@ final class Storages {
         return selectMachines(arguments, machines).getFirst();
     }
 
-    /// An invalid name cannot belong to a machine.
+    /// Returns the name of the existing machine that an argument refers to. An invalid name is reported as a
+    /// missing machine.
     static MachineName requireExisting(String operand, Machines machines) throws IOException {
         for (var name : machines.names()) {
             if (name.text().equals(operand)) {

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Options of docker-machine without a meaning for machines of namespaces. They are accepted with a warning, so
-/// that old commands work.
+/// The docker-machine options that have no meaning for namespace-based machines. Each is accepted with a warning,
+/// so that old commands work.
 final class UnusedFlags {
     static final String OPTIONS = """
             --engine-install-url string           Engine: none is installed (accepted, not used)
@@ -36,7 +36,7 @@ final class UnusedFlags {
             --virtualbox-ui-type string           VirtualBox (accepted, not used)
             """;
 
-    /// Maps the beginning of an option's description to the end of its warning.
+    /// Maps the prefix of an ignored option's help text to the reason stated in the warning.
     private static final Map<String, String> REASONS = new TreeMap<>(Map.of(
             "Classic Swarm", "classic Swarm no longer exists. Use \"docker swarm init\" and \"docker swarm join\"",
             "Engine:", "Panal's daemon has no such setting",
@@ -44,7 +44,7 @@ final class UnusedFlags {
 
     private UnusedFlags() {}
 
-    /// One warning for each kind of unused option.
+    /// Returns one warning for each category of ignored options on the command line.
     static List<String> warnings(Arguments arguments) {
         var warnings = new ArrayList<String>();
         REASONS.forEach((kind, reason) -> {

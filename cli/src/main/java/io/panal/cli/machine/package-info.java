@@ -1,4 +1,4 @@
-/// `panal machine`: docker-machine's commands, options, tables and messages for this host's machines.
+/// Implements `panal machine`: docker-machine's commands, options, tables and messages for this host's machines.
 ///
 /// **Invariant:** only parses and prints; the module `machines` does the work.
 @NullMarked

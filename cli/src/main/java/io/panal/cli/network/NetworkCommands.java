@@ -7,10 +7,11 @@ import io.panal.core.access.Operation;
 import java.util.List;
 import java.util.Optional;
 
-/// The commands behind `network`.
+/// Defines the subcommands of `panal network`.
 public final class NetworkCommands {
     private NetworkCommands() {}
 
+    /// Returns the command group `panal network`.
     public static Subcommand group() {
         return new Subcommand.Group(
                 "panal network",

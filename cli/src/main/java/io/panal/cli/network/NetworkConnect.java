@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// `network connect`.
+/// Implements `network connect`, which attaches a container to a network.
 final class NetworkConnect implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal network connect",

@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// `network create`.
+/// Implements `network create`, which creates a network and prints the ID.
 final class NetworkCreate implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal network create", "[OPTIONS] NETWORK", "Create a network", """
@@ -84,7 +84,8 @@ final class NetworkCreate implements Subcommand.Action {
         return 0;
     }
 
-    /// Ranges, gateways and auxiliary addresses belong to the subnet that contains them.
+    /// Builds one IPAM configuration per `--subnet`, assigning each range, gateway and auxiliary address to the
+    /// containing subnet.
     private static List<Map<String, @Nullable Object>> ipamConfigs(Arguments arguments) throws CommandFailure {
         Map<String, JsonObject> configurations = new LinkedHashMap<>();
         for (String subnet : splitAtCommas(arguments.all("subnet"))) {

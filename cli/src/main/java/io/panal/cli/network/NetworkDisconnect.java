@@ -10,7 +10,7 @@ import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.Map;
 
-/// `network disconnect`.
+/// Implements `network disconnect`, which detaches a container from a network.
 final class NetworkDisconnect implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal network disconnect",

@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// `network doctor`: compares the networks in the nodes' kernels with the wanted state.
+/// Implements `network doctor`, which compares the network state in the nodes' kernels with the desired state.
 ///
-/// Differences go to standard output, everything else to standard error.
+/// Differences are printed to stdout, and errors to stderr.
 final class NetworkDoctor implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal network doctor",
@@ -81,9 +81,9 @@ final class NetworkDoctor implements Subcommand.Action {
                 : "The networks of %d nodes have no differences.".formatted(nodes.size());
     }
 
-    /// Prints which nodes did not answer, and what nodes cannot do.
+    /// Prints the nodes that did not respond, and the problems that nodes report.
     ///
-    /// @return whether it printed anything
+    /// @return whether anything was printed
     private static boolean printNodeErrors(Session session, List<JsonObject> nodes) {
         boolean any = false;
         for (JsonObject node : nodes) {

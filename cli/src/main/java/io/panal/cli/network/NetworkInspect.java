@@ -10,7 +10,7 @@ import io.panal.client.session.CommandFailure;
 import io.panal.core.access.Operation;
 import java.io.IOException;
 
-/// `network inspect`.
+/// Implements `network inspect`, which prints networks as JSON or through a template.
 final class NetworkInspect implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal network inspect",

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// `network ls`.
+/// Implements `network ls`, which lists networks sorted by name.
 final class NetworkList implements Subcommand.Action {
     private static final CommandUsage USAGE = new CommandUsage(
             "panal network ls",

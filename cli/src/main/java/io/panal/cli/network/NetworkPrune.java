@@ -11,7 +11,7 @@ import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.List;
 
-/// `network prune`.
+/// Implements `network prune`, which removes all unused networks after a confirmation.
 final class NetworkPrune implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal network prune", "[OPTIONS]", "Remove all unused networks", """

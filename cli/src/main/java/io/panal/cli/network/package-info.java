@@ -1,6 +1,6 @@
-/// `panal network`: networks of the swarm and of the host.
+/// Implements `panal network`, for the networks of the swarm and of the host.
 ///
-/// **Invariant:** requests and prints networks, but does not know how they work.
+/// **Invariant:** requests and prints networks, but contains no networking logic.
 @NullMarked
 package io.panal.cli.network;
 

@@ -9,13 +9,14 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/// The commands behind `node`.
+/// Defines the subcommands of `panal node`, and the node lookups that the subcommands share.
 public final class NodeCommands {
     private static final List<String> NAMES =
             List.of("demote", "inspect", "ls", "promote", "ps", "rebalance", "rm", "update", "what-if");
 
     private NodeCommands() {}
 
+    /// Returns the command group `panal node`.
     public static Subcommand group() {
         return new Subcommand.Group("panal node", "Manage Swarm nodes", NAMES, NodeCommands::find);
     }
@@ -36,7 +37,7 @@ public final class NodeCommands {
                 });
     }
 
-    /// The id of the daemon's own node for `self`; other references stay as they are.
+    /// Replaces the reference `self` with the ID of the daemon's node; returns other references unchanged.
     ///
     /// @throws CommandFailure if the daemon is in no swarm
     static String resolveSelf(EngineClient engine, String reference) throws CommandFailure, IOException {

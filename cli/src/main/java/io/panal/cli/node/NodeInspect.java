@@ -9,7 +9,7 @@ import io.panal.client.session.CommandFailure;
 import java.io.IOException;
 import java.util.List;
 
-/// `node inspect`.
+/// Implements `node inspect`, which prints nodes as JSON, through a template, or in the `--pretty` format.
 final class NodeInspect implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal node inspect",

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// `node ls`.
+/// Implements `node ls`, which lists the swarm's nodes sorted by hostname.
 final class NodeList implements Subcommand.Action {
     private static final CommandUsage USAGE = new CommandUsage(
             "panal node ls",

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// The output of `node inspect --pretty`.
+/// Formats a node for `node inspect --pretty`.
 final class NodePretty {
     private NodePretty() {}
 
@@ -51,7 +51,7 @@ final class NodePretty {
         out.append('\n');
     }
 
-    /// `2026-11-22T13:34:38.677611028Z` is printed as `2026-11-22 13:34:38.677611028 +0000 utc`.
+    /// Converts a timestamp such as `2026-11-22T13:34:38.677611028Z` to `2026-11-22 13:34:38.677611028 +0000 utc`.
     private static String formatTime(String timestamp) {
         return timestamp.replace('T', ' ').replace("Z", "") + " +0000 utc";
     }

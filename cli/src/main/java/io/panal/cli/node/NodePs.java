@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// `node ps`: the tasks of one or more nodes.
+/// Implements `node ps`, which lists the tasks of one or more nodes.
 final class NodePs implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal node ps",

@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// `node rebalance`: spreads the tasks of replicated services over the nodes again.
+/// Implements `node rebalance`, which redistributes the tasks of replicated services over the nodes.
 final class NodeRebalance implements Subcommand.Action {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
     private static final CommandUsage USAGE = CommandUsage.of(
@@ -49,7 +49,8 @@ final class NodeRebalance implements Subcommand.Action {
         if (arguments.isOn("dry-run")) {
             printMoves(plan.trees("Moves"), session);
         } else {
-            // The leader plans again, so its moves are shown. An earlier rebalance that still runs is among them.
+            // The leader computes a fresh plan, so print the leader's moves, including any earlier rebalance that
+            // is still running.
             Set<String> finishedEarlier = engine.list(path).stream()
                     .filter(one -> !one.isTrue("UnderWay"))
                     .map(NodeRebalance::identity)
@@ -95,7 +96,8 @@ final class NodeRebalance implements Subcommand.Action {
         session.out().flush();
     }
 
-    /// Prints each change of a move, until all rebalances have ended.
+    /// Polls the rebalances and prints each change of a task's move. Returns the final states once all rebalances
+    /// have ended.
     private static List<JsonObject> follow(Session session, RequestPath path, Set<String> finishedEarlier)
             throws CommandFailure, IOException {
         Map<String, String> lastLineByTask = new HashMap<>();

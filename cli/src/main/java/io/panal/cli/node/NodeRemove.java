@@ -11,7 +11,7 @@ import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.List;
 
-/// `node rm`.
+/// Implements `node rm`, which removes nodes from the swarm.
 final class NodeRemove implements Subcommand.Action {
     private static final CommandUsage USAGE = new CommandUsage(
             "panal node rm",

@@ -8,10 +8,11 @@ import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
 import java.io.IOException;
 
-/// `node promote` and `node demote`.
+/// Implements `node promote` and `node demote`.
 ///
 /// @param role the nodes' new role
-/// @param messageSuffix the message for each changed node, after its name
+/// @param messagePrefix the part of the success message before the node's name
+/// @param messageSuffix the part after the name
 record NodeRoleChange(String role, String messagePrefix, String messageSuffix) implements Subcommand.Action {
     static Subcommand promote() {
         CommandUsage usage = CommandUsage.of(

@@ -13,7 +13,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 
-/// `node update`.
+/// Implements `node update`, which changes a node's role, availability or labels, and warns about the effects of a
+/// drain.
 final class NodeUpdate implements Subcommand.Action {
     private static final CommandUsage USAGE =
             CommandUsage.of("panal node update", "[OPTIONS] NODE", "Update a node", """

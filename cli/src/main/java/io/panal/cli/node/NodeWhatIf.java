@@ -20,9 +20,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/// `node what-if`: what the death or the drain of a node would do.
+/// Implements `node what-if`, which forecasts the effects of a node's failure or drain.
 final class NodeWhatIf implements Subcommand.Action {
-    /// Each command ends with 1 if it cannot ask.
+    /// The exit code for a forecast outage. Exit code 1 is taken: every command uses 1 for a failed request.
     private static final int OUTAGE_EXIT_CODE = 2;
 
     private static final CommandUsage USAGE = CommandUsage.of(
@@ -72,7 +72,8 @@ final class NodeWhatIf implements Subcommand.Action {
                 : OUTAGE_EXIT_CODE;
     }
 
-    /// Says what a drain will harm. It asks the user nothing, and never keeps a drain from happening.
+    /// Prints the harmful effects of draining a node to stderr. Never prompts the user, and never prevents the
+    /// drain.
     static void warnOfDrain(String id, Session session) throws CommandFailure, IOException {
         try {
             JsonObject forecast = session.engine().get(path(id, true).with("brief", true));
@@ -96,14 +97,15 @@ final class NodeWhatIf implements Subcommand.Action {
         String name = NodeCommands.resolveSelf(engine, reference);
         Optional<JsonObject> forecast = find(path(name, isDrain), engine);
         if (forecast.isEmpty()) {
-            // If it is the node that is unknown, this says so.
+            // Throws the daemon's error if the 404 was caused by an unknown node.
             JsonObject _ = NodeCommands.inspect(engine, name);
             throw unsupportedDaemonError();
         }
         return forecast.get();
     }
 
-    /// One request for each node lets others have their turn, and leaves no work behind after an interrupt.
+    /// Fetches a forecast for each node that is not down. One request per node lets other clients' requests
+    /// interleave, and leaves no work behind after an interrupt.
     private static List<JsonObject> fetchAllForecasts(boolean isDrain, Session session) throws CommandFailure, IOException {
         List<JsonObject> nodes = session.engine().list(Operation.NODE_LIST);
         List<JsonObject> forecasts = new ArrayList<>();

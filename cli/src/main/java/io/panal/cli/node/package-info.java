@@ -1,6 +1,7 @@
-/// `panal node`: the swarm's nodes.
+/// Implements `panal node`, which lists and changes the swarm's nodes.
 ///
-/// **Invariant:** to change a node, it sends the whole spec that it read, with the requested changes.
+/// **Invariant:** a command changes a node by reading the whole spec, and sending that spec back with the
+/// requested changes.
 @NullMarked
 package io.panal.cli.node;
 

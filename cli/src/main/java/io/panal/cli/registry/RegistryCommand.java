@@ -14,7 +14,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// `panal registry`, `panal registry status`, `stop` and `rm`.
+/// Implements `panal registry`, which enables the swarm's built-in registry, and the subcommands `status`, `stop`
+/// and `rm`.
 public final class RegistryCommand implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal registry",
@@ -27,6 +28,7 @@ public final class RegistryCommand implements Subcommand.Action {
 
     private RegistryCommand() {}
 
+    /// Returns the command `panal registry`.
     public static Subcommand command() {
         return new Subcommand.Leaf(USAGE, new RegistryCommand());
     }
@@ -77,8 +79,8 @@ public final class RegistryCommand implements Subcommand.Action {
         return status;
     }
 
-    /// Whether the node that stores the images is missing, not ready or no manager. Another node then takes over
-    /// with an empty registry.
+    /// Returns whether the node that stores the images is missing, not ready or not a manager. Another node then
+    /// starts an empty registry.
     private static boolean isUnavailable(EngineClient engine, String keeper) throws IOException {
         return engine.list(Operation.NODE_LIST).stream()
                 .noneMatch(node -> node.text("ID").equals(keeper)
@@ -86,7 +88,9 @@ public final class RegistryCommand implements Subcommand.Action {
                         && node.text("Status.State").equals("ready"));
     }
 
-    /// @param nodeId the node that stores the images; empty closes the registry
+    /// Updates the swarm label that selects the registry's storage node.
+    ///
+    /// @param nodeId the node that stores the images; empty to disable the registry
     /// @return the registry's state on the daemon's node
     private static JsonObject assignStorageNode(EngineClient engine, String nodeId) throws IOException {
         JsonObject swarm = engine.get(Operation.SWARM_INSPECT);
@@ -120,7 +124,8 @@ public final class RegistryCommand implements Subcommand.Action {
         return 0;
     }
 
-    /// This also works on a node that stored the images earlier.
+    /// Deletes the registry's images on the daemon's node, first disabling the registry if hosted there. Also
+    /// works on a previous storage node.
     private static int remove(Session session) throws CommandFailure, IOException {
         EngineClient engine = session.engine();
         JsonObject now = engine.get(Operation.REGISTRY);

@@ -1,6 +1,6 @@
-/// `panal registry`: the swarm's own registry.
+/// Implements `panal registry`, which manages the swarm's built-in image registry.
 ///
-/// **Invariant:** a label of the swarm opens and closes the registry, so any client can do it.
+/// **Invariant:** a swarm label enables and disables the registry, so any Engine API client can do the same.
 @NullMarked
 package io.panal.cli.registry;
 

@@ -11,12 +11,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/// The commands behind `route`.
+/// Defines the subcommands of `panal route`, and implements `ca`, `logs` and `renew`.
 public final class RouteCommands {
     private static final List<String> NAMES = List.of("ca", "logs", "ls", "preview", "renew", "settings");
 
     private RouteCommands() {}
 
+    /// Returns the command group `panal route`.
     public static Subcommand group() {
         return new Subcommand.Group("panal route", "Manage HTTPS by host name", NAMES, RouteCommands::find);
     }

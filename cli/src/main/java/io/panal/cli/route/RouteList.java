@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// `route ls`.
+/// Implements `route ls`, which lists the HTTPS routes with certificates, recent traffic and status.
 final class RouteList implements Subcommand.Action {
     private static final CommandUsage USAGE = new CommandUsage(
             "panal route ls",

@@ -26,6 +26,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
+/// Implements `route preview`, which shows the routes that Traefik labels would produce, for a running swarm or
+/// for compose files.
 final class RoutePreview implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal route preview",
@@ -104,7 +106,9 @@ final class RoutePreview implements Subcommand.Action {
         return 0;
     }
 
-    /// @param owners the services so far, by the keys of their routes
+    /// Returns the table rows for a service's routes, flagging routes that another service has already claimed.
+    ///
+    /// @param owners the first service that claimed each route key; updated by this method
     private static List<Map<String, @Nullable Object>> rows(
             String service, RouteClaim claim, Map<String, String> owners) {
         List<Map<String, @Nullable Object>> rows = new ArrayList<>();

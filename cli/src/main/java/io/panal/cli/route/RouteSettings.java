@@ -34,7 +34,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// `route settings`: changes the [HttpsSettings], and shows them.
+/// Implements `route settings`, which changes and prints the swarm's [HttpsSettings].
 final class RouteSettings implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal route settings",
@@ -68,7 +68,7 @@ final class RouteSettings implements Subcommand.Action {
 
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
-        // Docker would store the labels and do nothing.
+        // This request fails on Docker, which would otherwise store the labels without any effect.
         boolean isWaiting = session.engine().list(Operation.ROUTE_LIST).stream()
                 .anyMatch(route -> !route.text("Problem").isEmpty());
         JsonObject swarm = session.engine().get(Operation.SWARM_INSPECT);
@@ -123,7 +123,10 @@ final class RouteSettings implements Subcommand.Action {
         return 0;
     }
 
-    /// Files that are stored stay until the user names others, because Traefik may be gone by now.
+    /// Reads Traefik's configuration when Traefik labels are first enabled, or when the user names a source;
+    /// otherwise returns empty.
+    ///
+    /// Stored files are not refreshed automatically, because Traefik may have been removed since.
     private static Optional<TraefikFiles> readTraefikFilesIfNeeded(HttpsSettings settings, Arguments arguments, Session session)
             throws CommandFailure, IOException {
         boolean isFirst =
@@ -151,14 +154,15 @@ final class RouteSettings implements Subcommand.Action {
         return files;
     }
 
-    /// The swarm changes from one secret to the next in one step.
+    /// Writes the settings to the swarm's labels. New Traefik files go into a new secret, to which the swarm
+    /// switches atomically before the previous secret is deleted.
     ///
-    /// @param labels gets the name of the new secret
+    /// @param labels the new labels, to which the name of the new secret is added
     private static void store(
             JsonObject swarm, Map<String, String> labels, Optional<TraefikFiles> files, EngineClient engine)
             throws CommandFailure, IOException {
         var previous = new HttpsSettings(swarm.strings("Spec.Labels"));
-        // A digest in the name would let its readers guess at the content.
+        // The name is random, because a digest would let anyone who sees the name guess the content.
         String secret = SECRET_PREFIX + UUID.randomUUID().toString().substring(0, 8);
         if (files.isPresent()) {
             requireRelease(engine, files.get().neededRelease());
@@ -191,7 +195,12 @@ final class RouteSettings implements Subcommand.Action {
         }
     }
 
-    /// The manager that answers may itself be too old to refuse.
+    /// Checks that no node runs a Panal version too old for the imported Traefik files.
+    ///
+    /// The check runs in the client, because the responding manager may be too old to reject the files.
+    ///
+    /// @param minimumRelease the minimum Panal version
+    /// @throws CommandFailure if a node runs an older version
     private static void requireRelease(EngineClient engine, String minimumRelease) throws CommandFailure, IOException {
         Optional<JsonObject> olderNode = findOlderNode(engine, minimumRelease);
         if (olderNode.isPresent()) {
@@ -203,19 +212,25 @@ final class RouteSettings implements Subcommand.Action {
         }
     }
 
+    /// Returns the first node whose Panal version is older than `release`. Ignores nodes that report no version.
     private static Optional<JsonObject> findOlderNode(EngineClient engine, String release) throws IOException {
         return engine.list(Operation.NODE_LIST).stream()
                 .filter(node -> !node.text(NODE_RELEASE).isEmpty() && Release.isOlder(node.text(NODE_RELEASE), release))
                 .findFirst();
     }
 
-    /// Accepts all constraint labels, unless the user has named some. The setting's default is narrower, so that
-    /// an upgrade alone publishes no service.
+    /// Configures the proxy to accept services with any Traefik constraint label, unless the user has already set
+    /// the accepted values.
+    ///
+    /// The setting's default is narrower, so that an upgrade alone publishes no service.
+    ///
+    /// @param labels the swarm's labels, modified in place
     static void acceptConstraintLabels(Map<String, String> labels) {
         labels.putIfAbsent(Label.HTTPS_TRAEFIK_CONSTRAINT_LABELS.key(), "traefik-public,*");
     }
 
-    /// Writes the label only where it is needed: see [HttpsSettings#readsTraefikLabels].
+    /// Enables or disables routes from Traefik labels, writing the swarm label only if the default differs: see
+    /// [HttpsSettings#readsTraefikLabels].
     private static void toggleTraefikLabels(Map<String, String> labels, boolean isOn) {
         labels.remove(Label.HTTPS_TRAEFIK_LABELS.key());
         if (new HttpsSettings(labels).readsTraefikLabels() != isOn) {
@@ -223,14 +238,15 @@ final class RouteSettings implements Subcommand.Action {
         }
     }
 
-    /// The swarm's labels with the options among the arguments.
+    /// Returns a copy of the swarm's labels with the command's options applied. An empty option value removes the
+    /// label.
     static Map<String, String> applyOptions(Map<String, String> present, Arguments arguments) throws CommandFailure {
         Map<String, String> labels = new TreeMap<>(present);
         BiConsumer<String, String> set =
                 (label, value) -> labels.compute(label, (_, _) -> value.isEmpty() ? null : value);
         if (arguments.has("directory")) {
             set.accept(Label.HTTPS_DIRECTORY.key(), arguments.text("directory"));
-            // The former directory's root must not vouch for this one.
+            // The previous ACME directory's CA must not be trusted for the new directory.
             if (!Objects.equals(labels.get(Label.HTTPS_DIRECTORY.key()), present.get(Label.HTTPS_DIRECTORY.key()))) {
                 labels.remove(Label.HTTPS_DIRECTORY_CA.key());
             }
@@ -283,7 +299,8 @@ final class RouteSettings implements Subcommand.Action {
         return labels;
     }
 
-    /// Only the certificates of the file: it may have a key too, and the swarm's labels are no secret.
+    /// Reads only the certificates of a PEM file. The file may also contain a private key, and swarm labels are
+    /// not confidential.
     private static String readCertificates(String file) throws CommandFailure {
         try {
             return file.isEmpty() ? "" : Pem.text(Pem.certificates(Path.of(file)));

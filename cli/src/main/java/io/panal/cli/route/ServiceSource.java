@@ -22,12 +22,13 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/// The services of a swarm or of compose files, as far as they matter for routes.
+/// The services of a swarm or of compose files, as input for computing routes.
 ///
-/// @param services their specs, in the form of the Engine API
+/// @param services the service specs, in the Engine API's format
+/// @param engine the swarm's daemon; empty for compose files
 /// @param isLocal whether the sources of bind mounts are paths of this host
 record ServiceSource(List<JsonObject> services, Optional<EngineClient> engine, boolean isLocal) {
-    /// The type of a mount whose source is its content.
+    /// The pseudo mount type of an inline compose config, whose `Source` holds the file's content.
     static final String INLINE_MOUNT_TYPE = "text";
 
     static ServiceSource of(EngineClient engine, DaemonAddress address) throws IOException {
@@ -35,9 +36,9 @@ record ServiceSource(List<JsonObject> services, Optional<EngineClient> engine, b
                 OriginalSpecs.list(engine), Optional.of(engine), address.place() instanceof DaemonAddress.Transport.Unix);
     }
 
-    /// Makes no plan of the stacks, because that needs their secrets and a swarm.
+    /// Reads the services of compose files. No stack plan is made, because a plan needs the secrets and a swarm.
     ///
-    /// @param files `FILE` or `STACK=FILE` for each stack
+    /// @param files the compose files, as `FILE` or `STACK=FILE` for each stack
     static ServiceSource of(List<String> files, Session session) throws CommandFailure {
         List<JsonObject> services = new ArrayList<>();
         for (String written : files) {
@@ -61,7 +62,8 @@ record ServiceSource(List<JsonObject> services, Optional<EngineClient> engine, b
         return new ServiceSource(services, Optional.empty(), true);
     }
 
-    /// By name, and with few fields, because another engine may have some that Panal refuses.
+    /// Returns the service specs sorted by name, reduced to the fields that affect routes, because another engine
+    /// may set fields that Panal rejects.
     List<ServiceSpec> specs() {
         return services.stream()
                 .map(ServiceSource::spec)

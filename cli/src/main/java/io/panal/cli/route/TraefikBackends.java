@@ -18,12 +18,14 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Finds the service of the swarm to which a router in Traefik's files leads.
+/// Resolves the `service` of a router in Traefik's configuration files to a swarm service and port.
 final class TraefikBackends {
     private static final Pattern URL = Pattern.compile("(https?|h2c)://(?:tasks\\.)?([\\w.-]+)(?::([0-9]+))?/?");
     private static final Pattern OF_LABELS = Pattern.compile("(.+)@(docker|swarm)");
 
-    /// A port of a service's tasks.
+    /// The swarm service and task port to which a Traefik router forwards requests.
+    ///
+    /// @param usesTls whether the tasks expect HTTPS on the port
     record Backend(String service, int port, boolean usesTls) {}
 
     private final List<ServiceSpec> services;
@@ -37,15 +39,16 @@ final class TraefikBackends {
         this.resolver = RouteResolver.forServices(services, HttpsSettings.NONE);
     }
 
-    /// Adds an entry of `http.services`. Two different entries with one name cancel each other.
+    /// Registers an entry of Traefik's `http.services`. Conflicting definitions of the same name leave the name
+    /// undefined.
     void define(String name, JsonObject definition) {
         definitions.merge(
                 name, definition, (first, next) -> first.map().equals(next.map()) ? first : JsonObject.empty());
     }
 
-    /// Returns the backend that a router's `service` names.
+    /// Resolves a Traefik router's `service` option to a backend, using service labels or Traefik's files.
     ///
-    /// @throws CommandFailure unless that is exactly one port of one service of the swarm
+    /// @throws CommandFailure unless the name resolves to exactly one port of a single swarm service
     Backend find(String name) throws CommandFailure {
         Matcher ofLabels = OF_LABELS.matcher(name);
         Set<Backend> backends = ofLabels.matches() ? findInLabels(ofLabels.group(1)) : findInFiles(name);
@@ -55,7 +58,7 @@ final class TraefikBackends {
         return backends.iterator().next();
     }
 
-    /// Returns the options of a service's load balancer that Panal passes over.
+    /// Returns the `loadBalancer` options of a Traefik service that have no effect in Panal.
     List<String> ignoredOptions(String name) {
         JsonObject balancer = definition(name).tree("loadbalancer");
         boolean passesHost = "true".equalsIgnoreCase(String.valueOf(balancer.at("passhostheader")));
@@ -64,11 +67,17 @@ final class TraefikBackends {
                 .toList();
     }
 
+    /// Returns the `http.services` entry with this name, ignoring case and the file provider's suffix; an empty
+    /// object if undefined.
     private JsonObject definition(String name) {
         return definitions.getOrDefault(
                 name.toLowerCase(Locale.ROOT).replace(TraefikFiles.PROVIDER, ""), JsonObject.empty());
     }
 
+    /// Resolves the server URLs of a service defined in Traefik's files to backends.
+    ///
+    /// @throws CommandFailure if the definition has more than a `loadBalancer`, or a URL names no swarm service or
+    ///     an invalid port
     private Set<Backend> findInFiles(String name) throws CommandFailure {
         // A service can have middlewares of its own.
         if (definition(name).map().size() > 1) {
@@ -88,6 +97,8 @@ final class TraefikBackends {
         return backends;
     }
 
+    /// Returns the backends that swarm services declare in `traefik.http.services.NAME.*` labels. Skips
+    /// declarations that lack a port or have middlewares.
     private Set<Backend> findInLabels(String name) throws CommandFailure {
         String prefix = "traefik.http.services.%s.".formatted(name);
         Set<Backend> backends = new LinkedHashSet<>();
@@ -103,7 +114,8 @@ final class TraefikBackends {
         return backends;
     }
 
-    /// Resolves a name as DNS does for Traefik's service. Without that service, the name must be unique.
+    /// Resolves a host name to a swarm service's name, as DNS would in a Traefik task. If Traefik's service is
+    /// unknown, exactly one service must match the host name.
     private Optional<String> resolveHost(String host) {
         if (traefik.isPresent()) {
             return resolver.resolveAuthService(host, traefik.get())

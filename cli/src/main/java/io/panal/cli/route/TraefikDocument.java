@@ -19,21 +19,22 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.dataformat.toml.TomlMapper;
 
-/// A file of Traefik, in YAML or TOML.
+/// A Traefik configuration file, in YAML or TOML.
 ///
-/// @param name the path or config, for messages
+/// @param name the path or config name, for messages
 record TraefikDocument(String name, String text) {
     private static final Pattern VARIABLE = Pattern.compile("\\{\\{\\s*env\\s+[\"`](\\w+)[\"`]\\s*}}");
-    /// The name of a config need not tell its format.
+    /// Detects TOML by content, because the name of a swarm config may lack a file extension.
     private static final Pattern TOML_SYNTAX = Pattern.compile(
             "(?im)^(\\s*\\[\\[?(http|tls|tcp|udp|entrypoints|providers)[.\\]]|(http|tls|entrypoints|providers)[\\w.-]*\\s*=)");
-    /// Go runs a template before anybody sees its comments.
+    /// Matches Go template control actions. Such actions take effect even in a comment, because the template is
+    /// executed before the file is parsed.
     private static final Pattern TEMPLATE_CONTROL =
             Pattern.compile("\\{\\{-?\\s*(if|range|with|define|block|template|end)\\b|\\{\\{-|-}}");
 
-    /// The content, with its keys in lower case.
+    /// Parses the file into a tree with lowercase keys.
     ///
-    /// @param environment the variables for `{{ env "NAME" }}`, the only template that is understood
+    /// @param environment the variables for `{{ env "NAME" }}`, the only supported template
     JsonObject parse(Map<String, String> environment) throws CommandFailure {
         var expanded = new StringBuilder();
         List<String> lines = text.lines().toList();
@@ -70,7 +71,7 @@ record TraefikDocument(String name, String text) {
         return expanded;
     }
 
-    /// Maps, lists and texts.
+    /// Converts a YAML tree to plain maps, lists and strings.
     static Object toPlainObjects(Tree tree) {
         return switch (tree) {
             case Scalar scalar -> scalar.text();
@@ -98,7 +99,7 @@ record TraefikDocument(String name, String text) {
         return lowered;
     }
 
-    /// A part of the content as labels and flags spell it: keys with dots, and lists with commas.
+    /// Flattens a subtree to the notation of Traefik's labels and flags: dotted keys and comma-separated lists.
     static Map<String, String> flatten(@Nullable Object part) {
         Map<String, String> options = new TreeMap<>();
         JsonObject.of(part).map().forEach((key, member) -> {

@@ -23,18 +23,25 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// The files that Traefik's container sees, as far as this command can read them.
+/// Reads files by path in Traefik's container, through the bind mounts and configs that the CLI can access.
 final class TraefikMounts {
     private static final int BYTES_MAX = 1 << 20;
     private static final String CONFIG_PREFIX = "config:";
 
+    /// The origin of a file or directory that is mounted into Traefik's container.
     private sealed interface Source {
+        /// A mount whose source is a path on the CLI's host.
         record Local(Path path) implements Source {}
 
+        /// A mounted swarm config, whose content is fetched from the daemon.
         record Config(String name) implements Source {}
 
+        /// A mounted file whose content is inline in a compose file.
         record Text(String text) implements Source {}
 
+        /// A mount that the CLI cannot read, such as a secret or a volume.
+        ///
+        /// @param place the description of the source, for the error message
         record Unreadable(String place) implements Source {}
     }
 
@@ -68,7 +75,9 @@ final class TraefikMounts {
         }
     }
 
-    /// @param copy a path of this host, or `config:NAME`
+    /// Substitutes a user-supplied copy for a path in Traefik's container.
+    ///
+    /// @param copy a path on this host, or `config:NAME`
     void replace(String target, String copy) throws CommandFailure {
         boolean isConfig = copy.startsWith(CONFIG_PREFIX);
         if (!isConfig && !Files.exists(Path.of(copy))) {
@@ -79,13 +88,15 @@ final class TraefikMounts {
                 isConfig ? new Source.Config(copy.substring(CONFIG_PREFIX.length())) : new Source.Local(Path.of(copy)));
     }
 
-    /// Whether a mount has just this path.
+    /// Returns whether the path is exactly the target of a mount.
     boolean isMounted(String path) {
         return sources.containsKey(containerPath(path));
     }
 
-    /// @return empty if no mount has the file
-    /// @throws CommandFailure if a mount that cannot be read may have it
+    /// Reads the file at a path in Traefik's container.
+    ///
+    /// @return empty if no mount contains the file
+    /// @throws CommandFailure if the path lies in an unreadable mount
     Optional<TraefikDocument> readFile(String path) throws CommandFailure, IOException {
         Optional<Map.Entry<Path, Source>> mount = mountOf(containerPath(path));
         if (mount.isEmpty()) {
@@ -108,7 +119,7 @@ final class TraefikMounts {
         };
     }
 
-    /// A file, or the files of YAML and TOML in and below a directory.
+    /// Reads a single file, or all YAML and TOML files under a directory of Traefik's container.
     List<TraefikDocument> readFiles(String path) throws CommandFailure, IOException {
         Optional<TraefikDocument> single = readFile(path);
         if (single.isPresent()) {

@@ -24,8 +24,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Reads Traefik's static and dynamic configuration. It fails if a part is out of reach, because any file can
-/// guard all routes.
+/// Reads Traefik's static and dynamic configuration. Fails if any part is unreadable, because any file can add
+/// guards (access restrictions) to all routes.
 final class TraefikReader {
     static final String OPTIONS = """
             --traefik-file list   Traefik's file or directory, if it is not found: PATH, config:NAME, or PATH-IN-TRAEFIK=COPY
@@ -63,12 +63,14 @@ final class TraefikReader {
         this.mounts = new TraefikMounts(traefik.map(TraefikService::container).orElse(JsonObject.empty()), swarm);
     }
 
-    /// `--traefik-file ""` asks for the labels alone.
+    /// Returns whether the user passed `--traefik-file ""`, to use only Traefik's labels and no files.
     static boolean isLabelsOnly(Arguments arguments) {
         return arguments.all("traefik-file").equals(List.of(""));
     }
 
-    /// @return empty if there is neither a service of Traefik nor a file
+    /// Reads Traefik's configuration from the Traefik service and the `--traefik-file` options.
+    ///
+    /// @return empty if there is neither a Traefik service nor a file, or if files are disabled
     static Optional<TraefikFiles> read(ServiceSource swarm, Arguments arguments, Session session)
             throws CommandFailure, IOException {
         if (isLabelsOnly(arguments)) {
@@ -109,16 +111,22 @@ final class TraefikReader {
                 targets);
     }
 
+    /// Returns the option prefix of the Traefik provider that reads service labels: the swarm provider if
+    /// configured, otherwise the Docker provider.
     private String providerPrefix() {
         return hasOption("providers\\.swarm.*") ? "providers.swarm." : "providers.docker.";
     }
 
+    /// Returns whether Traefik watches the swarm with `exposedByDefault` enabled, so that services need no
+    /// `traefik.enable` label.
     private boolean exposesByDefault() {
         return hasOption("providers\\.(swarm|docker\\.swarmmode).*")
                 && Booleans.isTrue(options.getOrDefault(providerPrefix() + "exposedbydefault", "true"));
     }
 
-    /// @return the dynamic files among them, which take the place of all that Traefik names
+    /// Processes the `--traefik-file` values: registers replacement copies and loads a static file.
+    ///
+    /// @return the dynamic files, which replace all files that Traefik's configuration names
     private List<JsonObject> readFileOptions(List<String> fileOptions) throws CommandFailure, IOException {
         List<JsonObject> dynamic = new ArrayList<>();
         for (String fileOption : fileOptions) {
@@ -149,7 +157,8 @@ final class TraefikReader {
         return dynamic;
     }
 
-    /// Traefik takes only the first that it finds: a file, flags, or variables.
+    /// Reads Traefik's static configuration from the first source that exists, as Traefik does: a file, flags, or
+    /// environment variables.
     private Map<String, String> staticOptions(TraefikService service) throws CommandFailure, IOException {
         Map<String, String> flags = service.flags();
         String named = flags.getOrDefault("configfile", "");
@@ -206,7 +215,10 @@ final class TraefikReader {
         }
     }
 
-    /// Adds a router of the files. One that Panal cannot serve stays without a target, because it may be a guard.
+    /// Imports a router from Traefik's files, and warns about unsupported options.
+    ///
+    /// A router that Panal cannot serve is kept without a target service, because the router may guard access to
+    /// another route.
     private void addRouter(String name, Map<String, String> router) {
         try {
             requireSupportedRouter(router);
@@ -223,6 +235,7 @@ final class TraefikReader {
         }
     }
 
+    /// Checks that Panal supports a Traefik router's rule and all of the router's options.
     private static void requireSupportedRouter(Map<String, String> router) throws CommandFailure {
         for (String option : router.keySet()) {
             if (!ROUTER_OPTION.matcher(option).matches()) {
@@ -234,7 +247,8 @@ final class TraefikReader {
         }
     }
 
-    /// In a file, a name without a provider means a middleware of the files.
+    /// Appends the file provider's suffix to each unqualified middleware name in a list option, in place. Within a
+    /// file, such a name refers to a middleware of the files.
     private static Map<String, String> qualifyMiddlewareNames(Map<String, String> options, String listKey) {
         options.computeIfPresent(
                 listKey,
@@ -245,7 +259,8 @@ final class TraefikReader {
         return options;
     }
 
-    /// Takes what would be lost with Traefik's service, and finds auth services as it would in its networks.
+    /// Copies the middlewares and routers that would be lost with the labels of Traefik's own service. Also
+    /// resolves auth services within that service's networks, as Traefik would.
     private void addLabels(ServiceSpec spec) {
         TraefikMiddleware.allOf(spec.labels(), exposesByDefault()).forEach(middlewares::putIfAbsent);
         spec.routeClaim().routers().stream()
@@ -259,7 +274,8 @@ final class TraefikReader {
                 .orElse(middleware));
     }
 
-    /// A file that is missing closes only the routes that need it.
+    /// Reads the basic auth users files that middlewares refer to, keyed by path. A missing file disables only the
+    /// routes that need the file.
     private Map<String, String> readUsersFiles() throws IOException {
         Map<String, String> users = new TreeMap<>();
         List<String> paths = Stream.concat(

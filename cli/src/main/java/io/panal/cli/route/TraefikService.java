@@ -13,17 +13,20 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The service that runs Traefik 2 or 3.
+/// The swarm service that runs Traefik 2 or 3.
 ///
-/// @param spec its spec, in the form of the Engine API
+/// @param spec the service spec, in the Engine API's format
 record TraefikService(JsonObject spec) {
     private static final Pattern IMAGE = Pattern.compile("(.*/)?traefik(:(?!v?1\\b)[^/]*|@.*)?");
     private static final Pattern FLAG = Pattern.compile("(?s)--?([^=\\s]+)[=\\s]?(.*)");
 
-    /// Any deployer can run Traefik's image, so a service is taken unasked only with a port or a bind mount, which
-    /// need an administrator's grant.
+    /// Finds the Traefik service by name or by auto-detection.
     ///
-    /// @param name the user's choice; may be empty
+    /// Any deployer (non-admin user) can run Traefik's image, so auto-detection requires a published web port or a
+    /// bind mount, which need an administrator's grant.
+    ///
+    /// @param name the service that the user chose; empty to auto-detect
+    /// @throws CommandFailure if the named service is missing, or the choice is ambiguous
     static Optional<TraefikService> find(ServiceSource swarm, String name) throws CommandFailure {
         List<TraefikService> all = swarm.services().stream()
                 .map(TraefikService::new)
@@ -64,7 +67,7 @@ record TraefikService(JsonObject spec) {
         return variables;
     }
 
-    /// The options among its variables, named as flags.
+    /// Returns the options set by `TRAEFIK_*` environment variables, keyed by the equivalent flag name.
     Map<String, String> environmentOptions() {
         Map<String, String> options = new TreeMap<>();
         environment().forEach((name, text) -> {
@@ -79,8 +82,8 @@ record TraefikService(JsonObject spec) {
         return options;
     }
 
-    /// By their names in lower case; also those in a script for a shell. Traefik joins repeated lists, and
-    /// takes one dash for two.
+    /// Parses Traefik's command line flags, even inside a shell script, keyed by lowercase name. Like Traefik,
+    /// joins repeated lists and accepts a single dash.
     Map<String, String> flags() {
         Map<String, String> flags = new TreeMap<>();
         String line = String.join(" ", container().texts("Command")) + " "
@@ -101,7 +104,8 @@ record TraefikService(JsonObject spec) {
         return flags;
     }
 
-    /// The port 80 or 443 of the nodes that leads to a port of its container, or 0.
+    /// Returns the published port, 80 or 443, that maps to a container port, or 0 if none. On the host network,
+    /// returns the port unchanged.
     int publishedWebPort(int port, ServiceSource swarm) throws IOException {
         for (JsonObject network : spec.trees("TaskTemplate.Networks")) {
             String target = network.text("Target");

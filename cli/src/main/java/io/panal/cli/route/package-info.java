@@ -1,6 +1,6 @@
-/// `panal route`: the swarm's HTTPS routes, their certificates and their settings.
+/// Implements `panal route`, for the swarm's HTTPS routes, certificates and settings.
 ///
-/// **Invariant:** no command here can show a private key, because the Engine API has none to give.
+/// **Invariant:** no command here can show a private key, because the Engine API exposes none.
 @NullMarked
 package io.panal.cli.route;
 

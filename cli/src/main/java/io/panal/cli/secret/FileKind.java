@@ -1,6 +1,6 @@
 package io.panal.cli.secret;
 
-/// The differences between secrets and configs.
+/// Selects whether a shared command implementation acts on secrets or on configs.
 enum FileKind {
     SECRET("secret", "Secret"),
     CONFIG("config", "Config");
@@ -13,12 +13,12 @@ enum FileKind {
         this.title = title;
     }
 
-    /// The command's name.
+    /// Returns the command's name: `secret` or `config`.
     String word() {
         return word;
     }
 
-    /// The name with a capital letter.
+    /// Returns the capitalized name for help texts: `Secret` or `Config`.
     String title() {
         return title;
     }

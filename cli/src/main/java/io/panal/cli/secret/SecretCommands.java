@@ -8,14 +8,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/// The commands behind `secret` and `config`.
+/// Defines the subcommands of `panal secret` and `panal config`.
 public final class SecretCommands {
     private SecretCommands() {}
 
+    /// Returns the command group `panal secret`.
     public static Subcommand secrets() {
         return group(FileKind.SECRET);
     }
 
+    /// Returns the command group `panal config`.
     public static Subcommand configs() {
         return group(FileKind.CONFIG);
     }

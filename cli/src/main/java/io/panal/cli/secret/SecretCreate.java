@@ -13,7 +13,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Base64;
 
-/// `secret create` and `config create`.
+/// Implements `secret create` and `config create`, which upload a file or stdin and print the new ID.
 record SecretCreate(FileKind kind) implements Subcommand.Action {
     static Subcommand command(FileKind kind) {
         boolean secret = kind == FileKind.SECRET;

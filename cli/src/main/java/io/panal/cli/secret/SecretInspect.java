@@ -14,7 +14,8 @@ import java.util.Base64;
 import java.util.Locale;
 import java.util.TreeMap;
 
-/// `secret inspect` and `config inspect`.
+/// Implements `secret inspect` and `config inspect`, which print objects as JSON, through a template, or in the
+/// `--pretty` format.
 record SecretInspect(FileKind kind) implements Subcommand.Action {
     static Subcommand command(FileKind kind) {
         String operand = kind.word().toUpperCase(Locale.ROOT);

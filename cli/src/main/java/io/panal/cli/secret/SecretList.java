@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// `secret ls` and `config ls`.
+/// Implements `secret ls` and `config ls`, which list the objects sorted by name.
 record SecretList(FileKind kind) implements Subcommand.Action {
     private static final Map<String, String> HEADERS = Map.of(
             "ID", "ID",

@@ -1,6 +1,6 @@
-/// `panal secret` and `panal config`: files that the swarm stores for its services.
+/// Implements `panal secret` and `panal config`, for files that the swarm stores for services.
 ///
-/// **Invariant:** a secret's content goes to the daemon and never comes back.
+/// **Invariant:** a secret's content is sent to the daemon, and is never read back.
 @NullMarked
 package io.panal.cli.secret;
 

@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Tells which slots of a service crash again and again, when they try next, and what the last task printed.
+/// Reports which slots of a service are in a crash loop, the time of the next attempt, and the last task's output.
 final class CrashLoops {
     private static final int REPORTED_SLOTS_MAX = 5;
     private static final int OUTPUT_LINES = 10;
@@ -36,7 +36,9 @@ final class CrashLoops {
         this.now = now;
     }
 
-    /// @param tasks the tasks of the current specification, including ended ones
+    /// Returns the report lines about a service's crash loops.
+    ///
+    /// @param tasks the tasks of the current spec, including ended tasks
     /// @return empty if no slot is in a crash loop
     List<String> describe(JsonObject service, List<JsonObject> tasks) throws IOException {
         List<JsonObject> looping = tasks.stream()
@@ -75,7 +77,7 @@ final class CrashLoops {
                 && !task.text("Status.ContainerStatus.ContainerID").isEmpty();
     }
 
-    /// A job's task that has completed has ended the loop too.
+    /// Returns whether a task has ended the crash loop, by running long enough or by completing as part of a job.
     private boolean isStable(JsonObject task) {
         String state = task.text("Status.State");
         return (state.equals("running")

@@ -1,6 +1,6 @@
 package io.panal.cli.service;
 
-/// The options of `service create`, as its help shows them.
+/// The option definitions and help text of `service create`.
 final class CreateOptions {
     static final String TEXT = """
             --cap-add list   Add Linux capabilities

@@ -3,7 +3,7 @@ package io.panal.cli.service;
 import java.util.ArrayList;
 import java.util.List;
 
-/// One line of comma-separated values, for `--mount` and similar options. A field may be in double quotes.
+/// Splits one line of comma-separated values, for `--mount` and similar options. A field may be in double quotes.
 final class CsvFields {
     private CsvFields() {}
 

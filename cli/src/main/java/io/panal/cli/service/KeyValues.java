@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Options with values of the form `key=value`: labels, variables, driver options.
+/// Parses option values of the form `key=value`: labels, environment variables, driver options.
 final class KeyValues {
     private KeyValues() {}
 
@@ -20,7 +20,7 @@ final class KeyValues {
         return pair.substring(Math.min(pair.length(), key(pair).length() + 1));
     }
 
-    /// The last value of each key, in the order in which keys first appeared.
+    /// Converts `key=value` pairs to a map in order of first appearance. The last value of a key wins.
     static Map<String, String> map(List<String> pairs) {
         var map = new LinkedHashMap<String, String>();
         for (String pair : pairs) {
@@ -29,9 +29,10 @@ final class KeyValues {
         return map;
     }
 
-    /// Variables from files and options. A later value replaces an earlier one and moves to the end.
+    /// Merges the variables of `--env-file` and `--env`. A later value replaces an earlier value and moves to the
+    /// end.
     ///
-    /// @param environment provides values for names without one
+    /// @param environment the source of values for names without `=`
     static List<String> environment(List<String> files, List<String> pairs, Variables environment)
             throws CommandFailure {
         List<String> all = new ArrayList<>();
@@ -54,10 +55,12 @@ final class KeyValues {
     /// The process's environment variables.
     @FunctionalInterface
     interface Variables {
-        /// Empty if it is not set.
+        /// Returns the value of an environment variable, or an empty string if unset.
         String value(String name);
     }
 
+    /// Expands a bare `NAME` to `NAME=value` from the CLI's environment, if set; otherwise returns the input
+    /// unchanged.
     static String inheritValue(String pair, Variables environment) {
         boolean named = pair.indexOf('=') < 0 && !environment.value(pair).isEmpty();
         return named ? pair + "=" + environment.value(pair) : pair;

@@ -9,11 +9,11 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Options with several values, in the API's format.
+/// Parses repeatable service options into the Engine API's format.
 final class ListOptions {
     private ListOptions() {}
 
-    /// `host:ip` becomes a line for the hosts file: `ip host`.
+    /// Converts each `host:ip` value of an option to a hosts file entry, `ip host`.
     static List<String> hosts(Arguments arguments, String flag) throws CommandFailure {
         List<String> lines = new ArrayList<>();
         for (String value : arguments.all(flag)) {
@@ -28,7 +28,7 @@ final class ListOptions {
         return lines;
     }
 
-    /// Variables, each with a name.
+    /// Returns the environment variables of an option, rejecting a variable without a name.
     static List<String> variables(Arguments arguments, String flag) throws CommandFailure {
         for (String value : arguments.all(flag)) {
             if (KeyValues.key(value).isEmpty()) {
@@ -38,7 +38,7 @@ final class ListOptions {
         return arguments.all(flag);
     }
 
-    /// Capabilities with their full names: `net_admin` becomes `CAP_NET_ADMIN`.
+    /// Normalizes Linux capability names: `net_admin` becomes `CAP_NET_ADMIN`.
     static Set<String> capabilities(List<String> values) {
         var names = new TreeSet<String>();
         for (String value : values) {
@@ -49,7 +49,7 @@ final class ListOptions {
         return names;
     }
 
-    /// `spread=node.labels.zone`.
+    /// Parses placement preferences such as `spread=node.labels.zone`.
     static List<JsonObject> preferences(Arguments arguments, String flag) throws CommandFailure {
         List<JsonObject> preferences = new ArrayList<>();
         for (String value : arguments.all(flag)) {
@@ -68,7 +68,7 @@ final class ListOptions {
         return preferences;
     }
 
-    /// `nofile=1000:2000`.
+    /// Parses ulimits such as `nofile=1000:2000`, sorted by name.
     static List<JsonObject> ulimits(Arguments arguments, String flag) throws CommandFailure {
         List<JsonObject> limits = new ArrayList<>();
         for (String value : arguments.all(flag)) {
@@ -92,7 +92,7 @@ final class ListOptions {
         return limits;
     }
 
-    /// `gpu=2` is a number of resources, `gpu=a,gpu=b` are names.
+    /// Parses generic resources: `gpu=2` is a discrete count, and `gpu=a,gpu=b` are named resources.
     static List<JsonObject> genericResources(List<String> values) throws CommandFailure {
         List<JsonObject> resources = new ArrayList<>();
         for (String value : values) {

@@ -13,7 +13,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Adds the origin to each line: `web.1.lru3iqjhxemd@node    | `.
+/// Prefixes each log line with the originating task and node, such as `web.1.lru3iqjhxemd@node`.
 public final class LogPrefixes {
     private final Session session;
     private final Arguments arguments;
@@ -22,7 +22,9 @@ public final class LogPrefixes {
     private final Map<String, String> origins = new HashMap<>();
     private String removedService = "";
 
-    /// @param slotDigits how many digits the largest slot has
+    /// Creates a formatter that follows the command's log options.
+    ///
+    /// @param slotDigits the number of digits of the largest slot, for padding
     public LogPrefixes(Session session, Arguments arguments, int slotDigits) throws CommandFailure {
         this.session = session;
         this.arguments = arguments;
@@ -30,12 +32,14 @@ public final class LogPrefixes {
         this.names = new NameLookups(session.engine(), !arguments.isOn("no-resolve"));
     }
 
-    /// The name of a removed service cannot be looked up.
+    /// Sets the service name to print, for a removed service whose name cannot be looked up.
     void useServiceName(String name) {
         removedService = name;
     }
 
-    /// Replaces the details of a line by its origin.
+    /// Replaces the node, service and task IDs in a log line's details with a readable prefix.
+    ///
+    /// @throws CommandFailure if the line lacks these details
     public String format(String line) throws CommandFailure, IOException {
         String rest = line;
         String time = "";
@@ -74,7 +78,8 @@ public final class LogPrefixes {
         return known;
     }
 
-    /// A task that fails again and again may have left the history since its line was sent.
+    /// Fetches a task's slot number, or `?` if the task is unknown. A crash-looping task may have left the task
+    /// history since the line was logged.
     private String fetchSlot(String task) throws CommandFailure, IOException {
         try {
             return Long.toString(

@@ -77,7 +77,8 @@ final class MountOption {
         }
     }
 
-    /// A path that begins with a dot is relative to the current directory.
+    /// Makes a mount source such as `./data` absolute, relative to the current directory. Other sources stay
+    /// unchanged.
     private static String resolveSource(String text) {
         boolean relative = text.equals(".") || text.equals("..") || text.startsWith("./") || text.startsWith("../");
         return relative ? Path.of(text).toAbsolutePath().normalize().toString() : text;

@@ -20,7 +20,8 @@ import java.util.Set;
 final class ObjectIds {
     private ObjectIds() {}
 
-    /// The networks of an option, by id.
+    /// Parses an option's network attachments, and resolves each network name to an ID. The result is sorted by
+    /// ID.
     static List<JsonObject> networks(Arguments arguments, String flag, EngineClient engine)
             throws CommandFailure, IOException {
         List<JsonObject> attachments = new ArrayList<>();
@@ -63,7 +64,7 @@ final class ObjectIds {
         return aliases.isEmpty() ? attachment : attachment.put("Aliases", aliases);
     }
 
-    /// The differences between secrets and configs.
+    /// Selects the command name and JSON field names for secret references or config references.
     enum Kind {
         SECRET("secret", "SecretID", "SecretName"),
         CONFIG("config", "ConfigID", "ConfigName");
@@ -78,13 +79,15 @@ final class ObjectIds {
             this.name = name;
         }
 
-        /// The field for the name.
+        /// Returns the JSON field that holds the referenced name: `SecretName` or `ConfigName`.
         String nameField() {
             return name;
         }
     }
 
-    /// The secrets or configs of an option, by name and id.
+    /// Parses an option's secret or config references, and adds the ID for each name.
+    ///
+    /// @throws CommandFailure if an object does not exist, or a target is used twice
     static List<JsonObject> resolveReferences(Kind kind, Arguments arguments, String flag, EngineClient engine)
             throws CommandFailure, IOException {
         List<JsonObject> references = new ArrayList<>();

@@ -12,9 +12,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Published ports in docker's two formats: `8080:80/tcp` and `published=8080,target=80,protocol=tcp,mode=host`.
+/// Parses published ports in docker's two formats: `8080:80/tcp` and
+/// `published=8080,target=80,protocol=tcp,mode=host`.
 ///
-/// Unlike docker, both take an address: `127.0.0.1:8080:80` and `host_ip=127.0.0.1`.
+/// Unlike in docker, both formats accept a host address: `127.0.0.1:8080:80` and `host_ip=127.0.0.1`.
 final class PortOption {
     private final Arguments arguments;
     private final String flag;
@@ -24,7 +25,7 @@ final class PortOption {
         this.flag = flag;
     }
 
-    /// All ports of the option, in the API's format.
+    /// Parses all ports of the option into the Engine API's format, expanding ranges.
     List<JsonObject> parseAll() throws CommandFailure {
         List<JsonObject> ports = new ArrayList<>();
         for (String value : arguments.all(flag)) {
@@ -65,6 +66,7 @@ final class PortOption {
         return withName(name, port(protocol, target, published, mode));
     }
 
+    /// Validates a host address, and returns the port name that encodes the address for the Engine API.
     private String portNameForAddress(String whole, String address) throws CommandFailure {
         Optional<String> canonical = PortAddresses.canonical(address.replaceFirst("^\\[(.*)]$", "$1"));
         if (canonical.isEmpty()) {
@@ -115,7 +117,7 @@ final class PortOption {
         return !text.isEmpty();
     }
 
-    /// @return negative if the text is not a port
+    /// Parses a port number from 0 to 65535; returns -1 for any other string.
     private static long parse(String text) {
         if (!isDigits(text) || text.length() > 5) {
             return -1;
@@ -161,6 +163,7 @@ final class PortOption {
         return all;
     }
 
+    /// Parses `80` or `80-82` into the first and last port; returns an empty array if invalid.
     private static long[] parseRange(String text) {
         int dash = text.indexOf('-');
         long start = parse(dash < 0 ? text : text.substring(0, dash));
@@ -176,7 +179,7 @@ final class PortOption {
         return port.put("PublishMode", mode);
     }
 
-    /// The ports in the request's format.
+    /// Converts JSON objects to the plain maps of a request body.
     static List<Map<String, @Nullable Object>> json(List<JsonObject> ports) {
         List<Map<String, @Nullable Object>> json = new ArrayList<>();
         for (JsonObject port : ports) {
@@ -185,13 +188,15 @@ final class PortOption {
         return json;
     }
 
-    /// The properties by which an added port replaces another one.
+    /// Returns the key by which duplicate ports are detected: published port, target port, protocol, mode and
+    /// address.
     static String identity(JsonObject port) {
         return port.number("PublishedPort") + ":" + port.number("TargetPort") + "/" + port.text("Protocol") + "/"
                 + port.text("PublishMode") + address(port);
     }
 
-    /// Whether to remove this port: same target, protocol and mode, and the same address if `removed` has one.
+    /// Returns whether a `--publish-rm` value selects a port: same target, protocol and mode, and the same address
+    /// if `removed` has an address.
     static boolean matchesRemoval(JsonObject port, JsonObject removed) {
         return port.number("TargetPort") == removed.number("TargetPort")
                 && port.text("Protocol").equals(removed.text("Protocol"))

@@ -9,11 +9,12 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/// The result of looking a service's image up in its registry.
+/// The result of resolving a service's image in the registry.
 ///
-/// @param headers the headers to send with the service
+/// @param headers the registry authentication headers to send with the service
 record ResolvedImage(String headers, List<String> warnings) {
-    /// Pins a spec's image, unless the user disabled that; an image that cannot be found stays unchanged.
+    /// Pins the spec's image to a digest, unless `--no-resolve-image` is set. An image that cannot be found stays
+    /// unpinned and yields a warning.
     static ResolvedImage of(Session session, SpecEditor spec, Arguments arguments) throws CommandFailure, IOException {
         String image = RegistryImage.normalizeReference(spec.container().text("Image"));
         spec.container().put("Image", image);

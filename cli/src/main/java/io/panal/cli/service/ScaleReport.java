@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 
-/// The part of `service why` about a service that scales by load.
+/// Formats the autoscaling section of `service why`.
 final class ScaleReport {
     private static final String BARS = "_▁▂▃▄▅▆▇█";
     private static final int COLUMNS = 60;
@@ -18,7 +18,9 @@ final class ScaleReport {
 
     private ScaleReport() {}
 
-    /// @param status an [io.panal.core.health.ScaleStatus]
+    /// Formats a service's scaling limits, load history and recent scaling steps.
+    ///
+    /// @param status the JSON of an [io.panal.core.health.ScaleStatus]
     static String format(JsonObject status) {
         String idle = status.isTrue("Stopped")
                 ? "It is stopped, until `service scale` gives it a count above 0.\n"

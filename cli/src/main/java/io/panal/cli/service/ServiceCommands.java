@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/// The commands behind `service`.
+/// Defines the subcommands of `panal service`.
 public final class ServiceCommands {
     private static final CommandUsage REMOVE = new CommandUsage(
             "panal service rm",
@@ -26,6 +26,7 @@ public final class ServiceCommands {
 
     private ServiceCommands() {}
 
+    /// Returns the command group `panal service`.
     public static Subcommand group() {
         return new Subcommand.Group("panal service", "Manage Swarm services", NAMES, ServiceCommands::find);
     }
@@ -47,7 +48,7 @@ public final class ServiceCommands {
                 });
     }
 
-    /// The service's spec without defaults.
+    /// Fetches a service by name or ID, without defaults inserted into the spec.
     static JsonObject inspect(EngineClient engine, String reference) throws IOException {
         return engine.get(RequestPath.of(Operation.SERVICE_INSPECT, reference).with("insertDefaults", false));
     }

@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/// `service create`.
+/// Implements `service create`, which creates a service and, unless detached, waits for convergence.
 final class ServiceCreate implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal service create",

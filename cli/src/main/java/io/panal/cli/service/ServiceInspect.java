@@ -16,7 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// `service inspect`.
+/// Implements `service inspect`, which prints services as JSON, through a template, or in the `--pretty` format.
 final class ServiceInspect implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal service inspect",

@@ -12,7 +12,7 @@ import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.List;
 
-/// `service ls`.
+/// Implements `service ls`, which lists services with running and desired task counts.
 final class ServiceList implements Subcommand.Action {
     private static final CommandUsage USAGE = new CommandUsage(
             "panal service ls",

@@ -14,9 +14,9 @@ import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.io.InputStream;
 
-/// `service logs`: the output of a service's tasks, or of one task.
+/// Implements `service logs`, which prints the output of a service's tasks, or of one task.
 public final class ServiceLogs implements Subcommand.Action {
-    /// Options that select and format lines.
+    /// The definitions of the options that select and format log lines.
     public static final String OPTIONS = """
             --details   Show extra details provided to logs
             -f, --follow   Follow log output
@@ -43,7 +43,7 @@ public final class ServiceLogs implements Subcommand.Action {
         return new Subcommand.Leaf(USAGE, new ServiceLogs());
     }
 
-    /// The source of the logs.
+    /// The log endpoint of a service or task, with the details needed for formatting.
     ///
     /// @param digits the number of digits of the largest slot number
     private record Source(Operation logs, boolean tty, int digits) {}
@@ -82,7 +82,8 @@ public final class ServiceLogs implements Subcommand.Action {
         return 0;
     }
 
-    /// Asks for the lines that the options choose.
+    /// Adds both streams and the options `--tail`, `--follow` and `--since` to a log request, and returns the
+    /// request.
     public static RequestPath addLogParameters(RequestPath query, Arguments arguments) throws CommandFailure {
         query.with("stdout", 1).with("stderr", 1).with("tail", arguments.text("tail", "all"));
         if (arguments.isOn("follow")) {

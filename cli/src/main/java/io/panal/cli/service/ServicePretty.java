@@ -13,9 +13,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The output of `service inspect --pretty`.
+/// Formats a service for `service inspect --pretty`.
 final class ServicePretty {
-    /// Docker's layout (docker/cli, cli/command/service/formatter.go). Users' templates cannot use its names.
+    /// The Go template with Docker's layout (docker/cli, cli/command/service/formatter.go). The field names are
+    /// not available to users' templates.
     private static final String LAYOUT = """
 
             ID:\t\t{{.ID}}
@@ -192,7 +193,9 @@ final class ServicePretty {
 
     private ServicePretty() {}
 
-    /// @param networks names by id
+    /// Renders a service in Docker's human-readable layout.
+    ///
+    /// @param networks the network names by ID
     static String show(JsonObject service, Map<String, String> networks, Instant now) {
         JsonObject task = service.tree("Spec.TaskTemplate");
         JsonObject container = task.tree("ContainerSpec");

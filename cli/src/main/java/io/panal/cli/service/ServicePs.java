@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// `service ps`: the tasks of one or more services.
+/// Implements `service ps`, which lists the tasks of one or more services.
 final class ServicePs implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal service ps",
@@ -66,7 +66,8 @@ final class ServicePs implements Subcommand.Action {
         return 0;
     }
 
-    /// The id for a reference: a whole id, a name, or the beginning of a single id; empty without a match.
+    /// Resolves a full ID, a name or a unique ID prefix to a service ID; returns an empty string if nothing
+    /// matches.
     private static String resolveServiceId(String reference, List<JsonObject> byId, List<JsonObject> byName) throws CommandFailure {
         for (JsonObject service : byId) {
             if (service.text("ID").equals(reference)) {

@@ -9,7 +9,7 @@ import io.panal.client.progress.Convergence;
 import io.panal.client.session.CommandFailure;
 import java.io.IOException;
 
-/// `service rollback`.
+/// Implements `service rollback`, which reverts a service to the previous spec.
 final class ServiceRollback implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal service rollback",

@@ -12,7 +12,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// `service scale`.
+/// Implements `service scale`, which sets the replica counts of services and, unless detached, waits for
+/// convergence.
 final class ServiceScale implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal service scale",

@@ -14,7 +14,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// `service update`.
+/// Implements `service update`, which changes or rolls back a service's spec and, unless detached, waits for
+/// convergence.
 final class ServiceUpdate implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal service update",

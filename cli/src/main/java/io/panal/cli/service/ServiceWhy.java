@@ -23,7 +23,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
-/// `service why`: the reason of each task that does not run.
+/// Implements `service why`, which explains why tasks of a service are not running.
 final class ServiceWhy implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal service why",
@@ -94,7 +94,7 @@ final class ServiceWhy implements Subcommand.Action {
                         Collections.frequency(states, "complete"));
     }
 
-    /// A line for each pinned volume of the service; Docker daemons have none.
+    /// Returns one status line per pinned volume of the service. The list is empty for a Docker daemon.
     private static List<String> describePinnedVolumes(EngineClient engine, String service) throws IOException {
         try {
             return engine.list(Operation.VOLUME_LIST).stream()
@@ -110,7 +110,7 @@ final class ServiceWhy implements Subcommand.Action {
     }
 
     private static String describeVolume(JsonObject volume, String service) {
-        // The reason of a task that waits for the volume has said it already.
+        // A task that waits for the volume has already reported the volume's problem.
         boolean isAwaited = volume.trees("Tasks").stream()
                 .anyMatch(task -> task.text("Service").equals(service)
                         && task.text("State").equals("pending")

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/// Options with one value, which `create` and `update` handle in the same way.
+/// Edits a service spec with the single-valued options that `service create` and `service update` share.
 ///
-/// @param tree the spec in the API's format
+/// @param tree the spec in the Engine API's format
 record SpecEditor(JsonObject tree) {
     JsonObject task() {
         return tree.make("TaskTemplate");
@@ -27,7 +27,7 @@ record SpecEditor(JsonObject tree) {
         return tree.make("TaskTemplate.Placement");
     }
 
-    /// Applies all options that were given.
+    /// Applies each shared option that appears on the command line, leaving other fields unchanged.
     void applyOptions(Arguments arguments) throws CommandFailure {
         applyProcessOptions(arguments);
         applyResourceOptions(arguments);
@@ -133,6 +133,8 @@ record SpecEditor(JsonObject tree) {
         applyRolloutOptions(arguments, "rollback", "RollbackConfig");
     }
 
+    /// Applies the `--update-*` or `--rollback-*` options to the named config, starting from Docker's defaults if
+    /// the config is absent.
     private void applyRolloutOptions(Arguments arguments, String prefix, String name) {
         boolean hasOption = false;
         for (String part : List.of("parallelism", "delay", "monitor", "failure-action", "max-failure-ratio", "order")) {
@@ -243,7 +245,8 @@ record SpecEditor(JsonObject tree) {
         }
     }
 
-    /// Sets a value, or removes the member if the value is empty, because the API omits empty members.
+    /// Sets a JSON field, or removes the field if the value is empty, zero or false, because the API omits such
+    /// fields.
     static void put(JsonObject holder, String name, Object value) {
         boolean empty = switch (value) {
             case String text -> text.isEmpty();
@@ -260,7 +263,7 @@ record SpecEditor(JsonObject tree) {
         }
     }
 
-    /// Sets a list of objects, or removes the member if the list is empty.
+    /// Sets a JSON field to a list of objects, or removes the field if the list is empty.
     static void putAll(JsonObject holder, String name, List<JsonObject> trees) {
         put(holder, name, PortOption.json(trees));
     }

@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// The additions, removals and settings of `service update` in a spec.
+/// Applies the options of `service update`, including each `--*-add` and `--*-rm`, to a service spec.
 final class SpecUpdater {
     private final Arguments arguments;
     private final Session session;
@@ -152,7 +152,7 @@ final class SpecUpdater {
     }
 
     private void updateDnsGroupsAndHosts() throws CommandFailure {
-        // A stack's service has no such object, and an empty one would replace its tasks.
+        // A stack's service has no DNSConfig, and adding an empty object would replace the service's tasks.
         if (hasAddOrRemove("dns") || hasAddOrRemove("dns-search") || hasAddOrRemove("dns-option")) {
             JsonObject names = spec.container().make("DNSConfig");
             updateStringSet("dns", names, "Nameservers");
@@ -169,7 +169,7 @@ final class SpecUpdater {
         }
     }
 
-    /// A line `ip host` can be selected by `host:ip` or by `host`.
+    /// Returns whether a `--host-rm` value, either `host:ip` or `host`, matches a hosts entry `ip host`.
     private static boolean isRemoved(String line, List<String> removed) {
         int blank = line.indexOf(' ');
         String ip = line.substring(0, Math.max(0, blank));

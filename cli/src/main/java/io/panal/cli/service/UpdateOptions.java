@@ -1,6 +1,6 @@
 package io.panal.cli.service;
 
-/// The options of `service update`, as its help shows them.
+/// The option definitions and help text of `service update`.
 final class UpdateOptions {
     static final String TEXT = """
             --args command   Service command args

@@ -8,17 +8,17 @@ import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.List;
 
-/// Sends changed services.
+/// Sends service update requests, and prints the daemon's warnings.
 final class Updates {
     private Updates() {}
 
-    /// The request that updates a service, with the version that was read.
+    /// Returns the request path that updates a service, with the version that was read for optimistic locking.
     static RequestPath requestFor(JsonObject service) {
         return RequestPath.of(Operation.SERVICE_UPDATE, service.text("ID"))
                 .with("version", service.number("Version.Index"));
     }
 
-    /// @return the daemon's warnings
+    /// Posts a service's changed spec, and returns the daemon's warnings.
     static List<String> send(Session session, RequestPath query, JsonObject service, String headers)
             throws CommandFailure, IOException {
         return session.engine().post(query, service.tree("Spec").map(), headers).texts("Warnings");

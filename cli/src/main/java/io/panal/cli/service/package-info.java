@@ -1,6 +1,7 @@
-/// `panal service`: the swarm's services.
+/// Implements `panal service`, which creates, changes and inspects the swarm's services.
 ///
-/// **Invariant:** to change a service, it sends the whole spec that it read, with the requested changes.
+/// **Invariant:** a command changes a service by reading the whole spec, and sending that spec back with the
+/// requested changes.
 @NullMarked
 package io.panal.cli.service;
 

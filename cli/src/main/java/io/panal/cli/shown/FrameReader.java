@@ -13,20 +13,22 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Log streams with output and errors in frames: one byte for the stream, three empty ones, four for the length.
+/// Reads Docker's multiplexed log streams. Each frame's header has one byte for stdout or stderr, three zero
+/// bytes, and four bytes for the length.
 public final class FrameReader {
     private static final int BUFFER_BYTES = 8192;
     private static final int HEADER_BYTES = 8;
 
     private FrameReader() {}
 
-    /// Changes a line before it is printed; each frame is one line.
+    /// Transforms a log line before printing. Each frame holds one line.
     @FunctionalInterface
     public interface LineFormatter {
+        /// Returns the text to print for a raw log line.
         String format(String line) throws CommandFailure, IOException;
     }
 
-    /// Prints a terminal's output unchanged.
+    /// Copies the unframed log stream of a container with a TTY to stdout.
     public static void copyPlain(InputStream in, Session session) throws IOException {
         byte[] part = new byte[BUFFER_BYTES];
         for (int count = in.read(part); count >= 0; count = in.read(part)) {
@@ -35,16 +37,20 @@ public final class FrameReader {
         }
     }
 
-    /// A line with the stream it belongs to.
+    /// One line of a multiplexed log stream.
+    ///
+    /// @param isError whether the line belongs to stderr
     public record Frame(boolean isError, String line) {
-        /// Prints it where it belongs.
+        /// Prints the line to stdout or stderr, matching the original stream.
         public void print(Session session) {
             PrintStream out = isError ? session.err() : session.out();
             out.print(line);
         }
     }
 
-    /// The next line; empty at the end.
+    /// Reads the next frame; returns empty at the end of the stream.
+    ///
+    /// @throws CommandFailure if the frame is an error from the daemon
     public static Optional<Frame> next(InputStream in) throws CommandFailure, IOException {
         byte[] header = new byte[HEADER_BYTES];
         int count = in.readNBytes(header, 0, HEADER_BYTES);
@@ -62,7 +68,7 @@ public final class FrameReader {
         return Optional.of(new Frame(header[0] == 2, line));
     }
 
-    /// Prints each frame to its stream, until the end.
+    /// Formats and prints each frame to stdout or stderr, until the stream ends.
     public static void copy(InputStream in, Session session, LineFormatter formatter) throws CommandFailure, IOException {
         for (var frame = next(in); frame.isPresent(); frame = next(in)) {
             Frame read = frame.get();
@@ -73,7 +79,7 @@ public final class FrameReader {
         }
     }
 
-    /// The details at the beginning of a line, such as `a=b,c=d`, escaped as in a URL.
+    /// Parses the URL-encoded attributes at the start of a log line, such as `a=b,c=d`.
     public static Map<String, String> parseDetails(String text) {
         var details = new TreeMap<String, String>();
         for (String pair : text.split(",", -1)) {

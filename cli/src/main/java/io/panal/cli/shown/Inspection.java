@@ -16,28 +16,31 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The common part of all `inspect` commands: several references, JSON or a template, and errors at the end.
+/// Implements the shared part of all `inspect` commands: looks up several objects, prints JSON or a template, and
+/// reports errors at the end.
 public final class Inspection {
     private Inspection() {}
 
-    /// Finds the object for a reference.
+    /// Fetches the objects that an `inspect` command prints.
     @FunctionalInterface
     public interface Lookup {
+        /// Fetches the object with this name or ID from the daemon.
         JsonObject find(String reference) throws CommandFailure, IOException;
     }
 
-    /// Prints one object in readable form.
+    /// Formats inspected objects for humans.
     @FunctionalInterface
     public interface Pretty {
+        /// Returns the text to print for one object, including the final line break.
         String show(JsonObject object) throws CommandFailure, IOException;
     }
 
     /// The type of the inspected objects. A template may not use fields that the type never has.
     ///
-    /// @param type its name in error messages, such as `swarm.Node`; empty to allow any field
-    /// @param optional fields that only some objects have
+    /// @param type the Go type name for error messages, such as `swarm.Node`; empty to allow any field
+    /// @param optional the fields that only some objects have
     public record Kind(String type, List<String> optional) {
-        /// Objects with unknown fields.
+        /// The kind that allows a template to use any field.
         public static final Kind ANY = new Kind("", List.of());
 
         @Nullable
@@ -53,7 +56,11 @@ public final class Inspection {
         }
     }
 
-    /// Prints JSON, on one line with the format `json`, or each object with a template.
+    /// Prints the referenced objects as indented JSON, as compact JSON for the format `json`, or through a Go
+    /// template.
+    ///
+    /// @return the exit code 0
+    /// @throws CommandFailure after printing, with one line per failed object
     public static int run(List<String> references, String format, Kind kind, Lookup lookup, Session session)
             throws CommandFailure, IOException {
         if (!format.isEmpty() && !format.equals("json")) {
@@ -73,13 +80,18 @@ public final class Inspection {
         return throwIfErrors(errors);
     }
 
-    /// Prints each object with this method.
+    /// Prints each referenced object with a custom formatter.
+    ///
+    /// @return the exit code 0
+    /// @throws CommandFailure after printing, with one line per failed object
     public static int run(List<String> references, Pretty pretty, Lookup lookup, Session session)
             throws CommandFailure, IOException {
         return run(references, pretty, "", lookup, session);
     }
 
-    /// @param emptyOutput the output if nothing was found
+    /// Prints each referenced object with the formatter, and reports all errors at the end.
+    ///
+    /// @param emptyOutput the text to print if no object could be printed
     private static int run(List<String> references, Pretty pretty, String emptyOutput, Lookup lookup, Session session)
             throws CommandFailure, IOException {
         List<String> errors = new ArrayList<>();

@@ -4,11 +4,11 @@ import io.panal.core.template.TemplateFunction;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Labels in lists.
+/// Formats labels for the tables and templates of list commands.
 public final class LabelColumn {
     private LabelColumn() {}
 
-    /// `a=b,c=d`, ordered by name.
+    /// Formats labels as `a=b,c=d`, sorted by name.
     public static String format(Map<String, String> labels) {
         var out = new StringBuilder();
         new TreeMap<>(labels)
@@ -19,7 +19,7 @@ public final class LabelColumn {
         return out.toString();
     }
 
-    /// The placeholder `.Label "name"`.
+    /// Returns the template function behind `.Label "name"`, which yields a label's value or an empty string.
     public static TemplateFunction lookup(Map<String, String> labels) {
         return arguments -> arguments.isEmpty() ? "" : labels.getOrDefault(String.valueOf(arguments.getFirst()), "");
     }

@@ -9,18 +9,22 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Names for ids. Each is requested only once. An id without a name, or with `--no-resolve`, stays unchanged.
+/// Resolves node and service IDs to names, caching each result. An ID stays unchanged if there is no name, or with
+/// `--no-resolve`.
 public final class NameLookups {
     private final EngineClient engine;
     private final boolean isEnabled;
     private final Map<String, String> cache = new HashMap<>();
 
-    /// @param isEnabled false for `--no-resolve`
+    /// Creates a resolver with an empty cache.
+    ///
+    /// @param isEnabled whether to resolve IDs; false for `--no-resolve`
     public NameLookups(EngineClient engine, boolean isEnabled) {
         this.engine = engine;
         this.isEnabled = isEnabled;
     }
 
+    /// Returns a node's name, or else the hostname, or else the ID.
     public String node(String id) throws IOException {
         if (!isEnabled || id.isEmpty()) {
             return id;
@@ -36,6 +40,7 @@ public final class NameLookups {
         return name;
     }
 
+    /// Returns a service's name, or the ID if the name cannot be resolved.
     public String service(String id) throws IOException {
         if (!isEnabled || id.isEmpty()) {
             return id;

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The list for `service ls` and `stack services`.
+/// Formats the service table of `service ls` and `stack services`.
 public final class ServiceRows {
     private static final ListKind LISTING = new ListKind(
             "*service.serviceContext",
@@ -25,6 +25,9 @@ public final class ServiceRows {
 
     private ServiceRows() {}
 
+    /// Renders services sorted by name.
+    ///
+    /// @param format the value of `--format`; empty for the default table
     public static String render(String format, List<JsonObject> services) {
         List<JsonObject> sorted = new ArrayList<>(services);
         sorted.sort((one, other) -> Text.NATURAL.compare(one.text("Spec.Name"), other.text("Spec.Name")));
@@ -69,7 +72,7 @@ public final class ServiceRows {
         return most > 0 ? counted + " (max " + most + " per node)" : counted;
     }
 
-    /// Published ports with ranges: `*:8000-8002->80-82/tcp`.
+    /// Formats a service's ingress ports, merging consecutive ports into ranges: `*:8000-8002->80-82/tcp`.
     private static String formatPorts(JsonObject service) {
         List<JsonObject> ports = service.trees("Endpoint.Ports");
         ports.sort((one, other) -> {
@@ -94,6 +97,8 @@ public final class ServiceRows {
         return String.join(", ", ranges);
     }
 
+    /// A run of consecutive published and target ports, with inclusive ends, on the same protocol and host
+    /// address.
     private record Range(long published, long publishedEnd, long target, long targetEnd, String protocol, String address) {
         static Range of(JsonObject port) {
             long published = port.number("PublishedPort");

@@ -6,11 +6,13 @@ import io.panal.core.text.Sizes;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
-/// The snapshots of a repository as a table.
+/// Formats the snapshots of a backup repository as a table.
 public final class SnapshotRows {
     private SnapshotRows() {}
 
-    /// @param response has them as `Snapshots`
+    /// Renders backup snapshots as an aligned table.
+    ///
+    /// @param response the daemon's response, with the list in `Snapshots`
     public static String table(JsonObject response) {
         var text = new StringBuilder("ID\tTIME\tNODE\tMETHOD\tSIZE\tSWARM\n");
         for (JsonObject snapshot : response.trees("Snapshots")) {
@@ -26,6 +28,7 @@ public final class SnapshotRows {
         return Columns.align(text.toString());
     }
 
+    /// Returns a snapshot's creation time as an ISO 8601 UTC timestamp, truncated to seconds.
     public static String time(JsonObject snapshot) {
         return Instant.parse(snapshot.text("Time"))
                 .truncatedTo(ChronoUnit.SECONDS)

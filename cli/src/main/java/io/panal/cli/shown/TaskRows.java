@@ -18,7 +18,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The list for `service ps`, `node ps` and `stack ps`.
+/// Formats the task table of `service ps`, `node ps` and `stack ps`.
 public final class TaskRows {
     private static final int ERROR_LENGTH_MAX = 30;
     private static final ListKind LISTING = new ListKind(
@@ -42,7 +42,9 @@ public final class TaskRows {
         print(tasks, !arguments.isOn("no-trunc") && !arguments.isOn("quiet"), arguments, session);
     }
 
-    /// @param shorten whether to shorten ids, images and errors
+    /// Prints tasks sorted by name, with the newest task of each slot first.
+    ///
+    /// @param shorten whether to truncate IDs, images and errors
     public static void print(List<JsonObject> tasks, boolean shorten, Arguments arguments, Session session)
             throws CommandFailure, IOException {
         boolean quiet = arguments.isOn("quiet");

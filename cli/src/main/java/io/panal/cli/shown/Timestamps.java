@@ -10,7 +10,7 @@ import java.time.ZoneId;
 import java.time.format.DateTimeParseException;
 import java.util.Optional;
 
-/// Timestamps in the formats of `--since` and `--until`.
+/// Parses the time formats of `--since` and `--until`.
 public final class Timestamps {
     private Timestamps() {}
 

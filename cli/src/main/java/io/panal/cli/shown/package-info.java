@@ -1,6 +1,6 @@
-/// Formats the API's values: names, states, images, ports, times, inspections.
+/// Formats the API's values for display: names, states, images, ports, times, inspections.
 ///
-/// **Invariant:** converts values to text, and asks the daemon only for names.
+/// **Invariant:** only converts values to text, and queries the daemon only for names.
 @NullMarked
 package io.panal.cli.shown;
 

@@ -21,9 +21,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The archive of a directory that an image is built from, without what `.dockerignore` excludes.
+/// Packs a build context directory into a tar archive, omitting the files that `.dockerignore` excludes.
 final class BuildContext {
-    /// The Dockerfile may be outside the directory, ignored or inline, so it travels under a name of its own.
+    /// The reserved name under which the Dockerfile is added to the archive, because the original may be outside
+    /// the directory, ignored or inline.
     static final String DOCKERFILE = ".panal.Dockerfile";
 
     private static final String DOCKERIGNORE = ".dockerignore";
@@ -31,6 +32,9 @@ final class BuildContext {
     private final TarWriter archive;
     private final List<Rule> rules;
 
+    /// One pattern of a `.dockerignore`.
+    ///
+    /// @param excludes whether matching paths are excluded; false for a `!` pattern
     private record Rule(Glob pattern, boolean excludes) {}
 
     private BuildContext(TarWriter archive, List<Rule> rules) {
@@ -94,7 +98,8 @@ final class BuildContext {
         return rules.stream().anyMatch(rule -> !rule.excludes());
     }
 
-    /// Sockets, pipes and devices are left out.
+    /// Adds a directory entry, symlink or regular file to the archive, owned by root. Sockets, pipes and devices
+    /// are skipped.
     private void add(Path file, String name) throws IOException {
         var facts = Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
         int mode = (int) Files.getAttribute(file, "unix:mode", LinkOption.NOFOLLOW_LINKS) & 07777;

@@ -11,17 +11,19 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Files of this host, and the standard input as `-`.
+/// Reads a compose project's files from this host, and stdin for the path `-`.
 final class DiskFiles implements FileSource {
     private static final String STDIN_PATH = "-";
 
     private final InputStream in;
-    /// The contents of pipes by their paths, because a project is read several times.
+    /// Caches the contents of pipes by path, because a project is read several times and a pipe only once.
     private final Map<String, Result> pipes = new HashMap<>();
 
     private @Nullable Result cachedStdin;
 
-    /// @param in the standard input, which can be read once
+    /// Creates a file source for the local disk.
+    ///
+    /// @param in the stdin stream, which is read at most once
     DiskFiles(InputStream in) {
         this.in = in;
     }

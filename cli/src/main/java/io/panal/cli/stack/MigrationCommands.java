@@ -22,7 +22,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.Set;
 
-/// `panal import` and `panal stack move`.
+/// Implements `panal import` and `panal stack move`, which migrate from a Docker swarm on the same servers.
 public final class MigrationCommands {
     private static final String DOCKER_SOCKET = "unix:///run/docker.sock";
     private static final String FROM_OPTION =
@@ -31,10 +31,13 @@ public final class MigrationCommands {
 
     private MigrationCommands() {}
 
+    /// An import or move, which runs while this server's migration lock is held.
     private interface MigrationAction {
+        /// Runs the migration with open connections to Docker's and Panal's swarm.
         void run(MigrationSwarms swarms) throws CommandFailure, IOException;
     }
 
+    /// Returns the command `panal import`, which copies networks, secrets and images from Docker's swarm.
     public static Subcommand importCommand() {
         return new Subcommand.Leaf(
                 CommandUsage.of(
@@ -47,6 +50,8 @@ public final class MigrationCommands {
                         runWithLock(arguments, session, swarms -> importAll(swarms, arguments.isOn("dry-run"))));
     }
 
+    /// Runs `panal import` for Docker's swarm if this server is a Docker manager, and otherwise for the local
+    /// compose projects.
     private static void importAll(MigrationSwarms swarms, boolean isDry) throws CommandFailure, IOException {
         if (swarms.hasDockerSwarm()) {
             swarms.requirePanalSwarm();
@@ -98,6 +103,8 @@ public final class MigrationCommands {
         });
     }
 
+    /// Runs `panal stack move` for compose projects, in either direction. Rejects the options that apply only to
+    /// stacks.
     private static void moveProjects(Arguments arguments, MigrationSwarms swarms, MoveRequest request)
             throws CommandFailure, IOException {
         if (arguments.isOn("stop-only") || arguments.has("without")) {

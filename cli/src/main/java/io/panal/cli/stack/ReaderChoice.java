@@ -21,10 +21,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Chooses between compose's and Docker's reading of a project by the values that its services run with.
+/// Decides whether to interpret a project like `docker compose` or like `docker stack deploy`, by comparing both
+/// results with the running services.
 ///
-/// Each [DockerRule] is tried alone, because a user of Docker may have made up for one, as by exporting `.env`.
-/// Messages name keys and never values, which may be passwords.
+/// Each [DockerRule] is tested separately, because a Docker user may have worked around a single rule, for example
+/// by exporting `.env`. Messages name keys and never values, which may be passwords.
 record ReaderChoice(Request request, FileSource disk, Session session) {
     private static final String REMEDY = "`--read-as docker` or `--read-as compose`";
     private static final String KEEPS_VALUES =
@@ -32,26 +33,34 @@ record ReaderChoice(Request request, FileSource disk, Session session) {
     private static final String CHOOSE = "Compose reads these keys differently, so nothing was changed: add"
             + " `--read-as docker` if the files were written for `docker stack deploy`, or else `--read-as compose`";
 
-    /// What the running services have, of the values in which two readings differ.
+    /// The interpretation of a compose file that the running services match, among the values on which the two
+    /// interpretations differ.
     private enum Evidence {
-        /// The services run with all of compose's values.
+        /// The running services have all of compose's values and none of Docker's, where compose and
+        /// `docker stack deploy` interpret the files differently.
         ALL_OF_COMPOSE,
-        /// The services run with some of compose's values, and with none of Docker's.
+        /// The running services have only some of compose's values and none of Docker's, where compose and
+        /// `docker stack deploy` interpret the files differently.
         SOME_OF_COMPOSE,
-        /// The services run with some of Docker's values, and with none of compose's.
+        /// The running services have some of Docker's values and none of compose's, where compose and
+        /// `docker stack deploy` interpret the files differently.
         DOCKER,
-        /// The services run with values of both readings.
+        /// The running services mix values from both interpretations of the files: compose's and that of
+        /// `docker stack deploy`.
         BOTH,
-        /// No service runs with any of the values, as in a new stack.
+        /// No running service has any of the values on which compose and `docker stack deploy` differ, as in a
+        /// new stack.
         NONE,
-        /// Services cannot show the difference: a reading cannot be planned, or both give the same specs.
+        /// The running services cannot show which interpretation of the compose files was deployed: an
+        /// interpretation cannot be planned, or both produce the same specs.
         NOT_COMPARABLE
     }
 
-    /// Returns the reading that keeps the running values, and warns of differences.
+    /// Returns the interpretation of the project that preserves the running services' values, and warns about
+    /// differences.
     ///
-    /// @param hasSwarm false to only warn
-    /// @throws CommandFailure if the user must choose
+    /// @param hasSwarm whether to consult the running stack; false to only warn
+    /// @throws CommandFailure if the user must choose with `--read-as`
     ReadResult.Read choose(ReadResult.Read compose, boolean hasSwarm) throws CommandFailure, IOException {
         if (read(EnumSet.allOf(DockerRule.class))
                 .filter(docker -> Projects.differingKeys(compose.project(), docker.project())
@@ -90,17 +99,20 @@ record ReaderChoice(Request request, FileSource disk, Session session) {
         return chosen;
     }
 
-    /// Returns whether a guess could change what the application gets, such as its password.
+    /// Returns whether the user must choose with `--read-as`, because guessing the files' interpretation could
+    /// change a value that the application receives, such as a password.
     private static boolean needsChoice(DockerRule rule, Evidence evidence) {
         return switch (evidence) {
             case ALL_OF_COMPOSE, SOME_OF_COMPOSE, NOT_COMPARABLE -> false;
             // An edit looks like Docker's value, such as from 1.1 to 1.10, and must not be ignored.
             case DOCKER, BOTH -> true;
-            // Whoever writes these wants their effect, and users of Docker export their `.env`.
+            // Users who write `.env` or `network_mode` intend the effect, and Docker users export `.env` anyway.
             case NONE -> rule != DockerRule.NO_DOT_ENV && rule != DockerRule.NO_NETWORK_MODE;
         };
     }
 
+    /// Determines whether the running services match compose's or Docker's interpretation of the files,
+    /// considering only the spec values that differ.
     private static Evidence compareWithRunning(Set<SpecValue> compose, Set<SpecValue> docker, Set<SpecValue> running) {
         if (compose.isEmpty() || docker.isEmpty() || compose.equals(docker)) {
             return Evidence.NOT_COMPARABLE;
@@ -122,7 +134,8 @@ record ReaderChoice(Request request, FileSource disk, Session session) {
         return rest;
     }
 
-    /// Reads the project by some of Docker's rules, and returns empty if it is refused then.
+    /// Reads the project with a subset of Docker's rules; returns empty if the project is invalid under these
+    /// rules.
     Optional<ReadResult.Read> read(Set<DockerRule> rules) {
         return Projects.read(request.withRules(rules), disk) instanceof ReadResult.Read read
                 ? Optional.of(read)

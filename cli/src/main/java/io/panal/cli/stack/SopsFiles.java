@@ -17,12 +17,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 
-/// Files that the user's `sops` program decrypts, with the user's keys. The plain text passes only through a pipe.
+/// Decrypts a compose project's files with the user's `sops` program and keys. The plaintext passes only through a
+/// pipe.
 final class SopsFiles implements FileSource {
     private final FileSource files;
     private final Session session;
 
-    /// By ciphertext. A key may ask for a passphrase or a touch, so each file is decrypted once.
+    /// Caches decryption results by ciphertext. A key may require a passphrase or a touch, so each file is
+    /// decrypted only once.
     private final Map<String, Result> decrypted = new HashMap<>();
 
     SopsFiles(FileSource files, Session session) {
@@ -87,7 +89,8 @@ final class SopsFiles implements FileSource {
         }
     }
 
-    /// On one line. For a changed file sops prints the SHA-512 of the plain values, which would confirm a guess.
+    /// Collapses the stderr of sops into one line and redacts hashes. For a modified file, sops prints the SHA-512
+    /// of the plaintext values, which could confirm a guess.
     private static String sanitizeError(byte[] errors) {
         return new String(errors, StandardCharsets.UTF_8)
                 .replaceAll("[0-9A-F]{128}", "(hidden)")

@@ -8,12 +8,13 @@ import io.panal.compose.tree.Mapping;
 import java.util.List;
 import java.util.Optional;
 
-/// The commands behind `stack`.
+/// Defines the subcommands of `panal stack`.
 public final class StackCommands {
     static final String LABEL = "com.docker.stack.namespace";
 
     private StackCommands() {}
 
+    /// Returns the command group `panal stack`.
     public static Subcommand group() {
         return new Subcommand.Group(
                 "panal stack",
@@ -59,7 +60,7 @@ public final class StackCommands {
                 });
     }
 
-    /// A compose file in its long form, for the commands of other groups.
+    /// Reads a compose file into the normalized long syntax, for commands outside `panal stack`.
     public static Mapping readProject(String file, Optional<String> stack, Session session) throws CommandFailure {
         return StackFile.read(file, stack, session).project();
     }

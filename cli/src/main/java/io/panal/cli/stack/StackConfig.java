@@ -10,7 +10,7 @@ import io.panal.compose.stack.StackPlan;
 import java.io.IOException;
 import java.util.Optional;
 
-/// `stack config`: the compose files merged into one, each key in its long form.
+/// Implements `stack config`, which prints the merged compose files with each key in the long syntax.
 final class StackConfig implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal stack config",

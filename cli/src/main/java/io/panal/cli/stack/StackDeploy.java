@@ -21,7 +21,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// `stack deploy`: creates or updates a stack from a compose file.
+/// Implements `stack deploy`, which creates or updates a stack from a compose file.
 final class StackDeploy implements Subcommand.Action {
     private static final String DEFAULT_TIMEOUT = "10m";
     private static final CommandUsage USAGE = new CommandUsage(
@@ -76,7 +76,7 @@ final class StackDeploy implements Subcommand.Action {
         return 0;
     }
 
-    /// What a deployment would change; empty if nothing.
+    /// Returns the diff that a deployment would apply, or an empty string if nothing would change.
     static String preview(Arguments arguments, Session session) throws CommandFailure, IOException {
         StackPlan plan = StackFile.readAndPlan(arguments, session);
         ImagePinning pinning = pinning(arguments, session).withBuilt(StackImages.previewBuilds(plan.builds(), session));

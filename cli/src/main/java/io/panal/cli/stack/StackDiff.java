@@ -7,7 +7,8 @@ import io.panal.cli.command.Subcommand;
 import io.panal.client.session.CommandFailure;
 import java.io.IOException;
 
-/// `stack diff`: shows what a deployment would change; the exit code says whether anything would.
+/// Implements `stack diff`, which prints the changes that a deployment would make, and exits with 1 if there are
+/// any.
 final class StackDiff implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal stack diff",

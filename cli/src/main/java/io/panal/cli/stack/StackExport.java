@@ -8,7 +8,7 @@ import io.panal.client.session.CommandFailure;
 import io.panal.client.stack.ExportedStack;
 import java.io.IOException;
 
-/// `stack export`: prints the compose file of what runs.
+/// Implements `stack export`, which prints a compose file that reproduces a running stack.
 final class StackExport implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal stack export",

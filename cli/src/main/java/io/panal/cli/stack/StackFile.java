@@ -23,10 +23,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// The compose project of a command.
+/// The compose project that a stack command has loaded.
 ///
-/// @param read the project in its long form
-/// @param disk reads the files of its configs and secrets
+/// @param read the project in the long syntax
+/// @param disk the source for the files of configs and secrets
 record StackFile(ReadResult.Read read, FileSource disk) {
     static final String OPTIONS = """
             -c, --compose-file list   As --file; the docker client calls it so
@@ -40,8 +40,8 @@ record StackFile(ReadResult.Read read, FileSource disk) {
 
     /// Reads the project that a command's options name.
     ///
-    /// @param hasSwarm whether the running stack may decide how values are read
-    /// @throws CommandFailure with each problem and its position
+    /// @param hasSwarm whether the running stack may decide how values are interpreted
+    /// @throws CommandFailure with the text and position of each problem
     static StackFile read(Arguments arguments, Session session, boolean hasSwarm) throws CommandFailure, IOException {
         List<String> files = new ArrayList<>(arguments.all("file"));
         files.addAll(arguments.all("compose-file"));
@@ -92,7 +92,7 @@ record StackFile(ReadResult.Read read, FileSource disk) {
         };
     }
 
-    /// One file as it is, with the services of all profiles.
+    /// Reads a single compose file without overrides, including the services of all profiles.
     static ReadResult.Read read(String file, Optional<String> stack, Session session) throws CommandFailure {
         String directory = Path.of("").toAbsolutePath().toString();
         var request = new Request(
@@ -101,10 +101,10 @@ record StackFile(ReadResult.Read read, FileSource disk) {
         return of(Projects.read(request, disk), disk, session).read();
     }
 
-    /// The objects that the stack needs.
+    /// Plans the swarm objects that the stack needs, and prints warnings.
     ///
-    /// @param engine empty to plan without a swarm
-    /// @throws CommandFailure with each key that a swarm cannot honour, and its position
+    /// @param engine the daemon; empty to plan without a swarm
+    /// @throws CommandFailure with the name and position of each key that a swarm cannot honour
     StackPlan plan(Session session, Optional<EngineClient> engine) throws CommandFailure {
         return switch (Stacks.plan(read.project(), disk, new ThisHost(engine), read.environment())) {
             case Planning.Planned(StackPlan plan, List<Problem> remarks) -> {
@@ -115,11 +115,12 @@ record StackFile(ReadResult.Read read, FileSource disk) {
         };
     }
 
-    /// The stack that a command's files describe, for the session's swarm.
+    /// Reads a command's compose files, and plans the stack for the session's swarm.
     static StackPlan readAndPlan(Arguments arguments, Session session) throws CommandFailure, IOException {
         return read(arguments, session, true).plan(session, Optional.of(session.engine()));
     }
 
+    /// Exempts the stack's name and service names from the redaction of decrypted values.
     private static void unmaskNames(ReadResult.Read read, Session session) {
         session.hidden().exempt(read.project().text("name").stream().toList());
         session.hidden().exempt(read.project().mappingAt("services").entries().keySet());

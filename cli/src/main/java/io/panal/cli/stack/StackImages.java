@@ -25,11 +25,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Builds the images of a stack on the manager, from which the other nodes get them by their digests.
+/// Builds a stack's images on the manager. The other nodes then fetch the images from the manager by digest.
 final class StackImages {
     private StackImages() {}
 
-    /// For a preview, which builds nothing and says so.
+    /// Prints which images a deployment would build, without building. Returns each image name mapped to an empty
+    /// digest.
     static Map<String, Optional<RegistryImage>> previewBuilds(List<ImageBuild> builds, Session session) {
         Map<String, Optional<RegistryImage>> images = new TreeMap<>();
         for (ImageBuild build : builds) {
@@ -41,7 +42,7 @@ final class StackImages {
         return images;
     }
 
-    /// @return digest and platform by the image's name
+    /// Builds the images one after another, and returns the digest and platform by image name.
     static Map<String, Optional<RegistryImage>> buildAll(List<ImageBuild> builds, Session session, boolean quiet)
             throws CommandFailure {
         Map<String, Optional<RegistryImage>> images = new TreeMap<>();
@@ -87,7 +88,8 @@ final class StackImages {
         }
     }
 
-    /// Some parameters are repeated, and a [RequestPath] keeps one value for each name.
+    /// Returns the request's path and query with the build parameters appended. Some parameters repeat, and a
+    /// [RequestPath] holds only one value per name.
     private static String requestTarget(RequestPath query, ImageBuild build) {
         var target = new StringBuilder(query.toString());
         for (Map.Entry<String, String> parameter : build.parameters()) {
@@ -110,7 +112,8 @@ final class StackImages {
         }
     }
 
-    /// Does not ask `/distribution`: a registry may have a stranger's image under the same name.
+    /// Returns the digest and platform of an image on the daemon. Avoids `/distribution`, because a registry may
+    /// have an untrusted image under the same name.
     private static RegistryImage inspectLocalImage(EngineClient engine, String name) throws IOException {
         JsonObject image =
                 engine.get(RequestPath.of(Operation.IMAGE_INSPECT, name).with("manifests", true));

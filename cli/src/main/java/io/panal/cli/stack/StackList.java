@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// `stack ls`.
+/// Implements `stack ls`, which lists each stack with the number of services.
 final class StackList implements Subcommand.Action {
     private static final CommandUsage USAGE = new CommandUsage(
             "panal stack ls",

@@ -24,7 +24,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.Future;
 
-/// `stack logs`: the output of all services, ordered by time.
+/// Implements `stack logs`, which prints the output of all services of a stack, ordered by time.
 final class StackLogs implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal stack logs",
@@ -77,7 +77,7 @@ final class StackLogs implements Subcommand.Action {
         return 0;
     }
 
-    /// Prints lines that begin with a timestamp, one at a time.
+    /// Formats and prints timestamped log lines from several streams, one line at a time.
     private record Printer(Session session, Arguments arguments, LogPrefixes lines) {
         synchronized void print(FrameReader.Frame frame) throws CommandFailure, IOException {
             String line = frame.line();
@@ -94,19 +94,19 @@ final class StackLogs implements Subcommand.Action {
         }
     }
 
-    /// A stream with its next line.
+    /// A log stream and the stream's next unprinted line, for merging by time.
     private record Head(InputStream rest, FrameReader.Frame frame) {
         static Optional<Head> of(InputStream stream) throws CommandFailure, IOException {
             return FrameReader.next(stream).map(frame -> new Head(stream, frame));
         }
 
-        /// Without the trailing `Z`, so that timestamps sort as text.
+        /// Returns the line's timestamp without the trailing `Z`, so that timestamps sort as strings.
         String time() {
             return frame.line().substring(0, Math.max(0, frame.line().indexOf(' ') - 1));
         }
     }
 
-    /// Merges the streams, each of which is ordered by time.
+    /// Prints the lines of several time-ordered streams in overall timestamp order.
     private static void merge(List<InputStream> streams, Printer printer) throws CommandFailure, IOException {
         List<Head> heads = new ArrayList<>();
         for (InputStream stream : streams) {
@@ -120,7 +120,7 @@ final class StackLogs implements Subcommand.Action {
         }
     }
 
-    /// Prints lines as they arrive, until the last stream ends.
+    /// Prints the lines of all streams in arrival order, until the last stream ends.
     private static void follow(List<InputStream> streams, Printer printer) throws CommandFailure, IOException {
         try (var threads = CommandThreads.perTask()) {
             var copies = new ExecutorCompletionService<Boolean>(threads);

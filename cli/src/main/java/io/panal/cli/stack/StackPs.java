@@ -12,7 +12,7 @@ import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.List;
 
-/// `stack ps`.
+/// Implements `stack ps`, which lists the tasks of a stack.
 final class StackPs implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal stack ps",

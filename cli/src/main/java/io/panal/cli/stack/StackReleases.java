@@ -18,7 +18,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// `stack history`.
+/// Implements `stack history`, which lists a stack's releases (recorded deployments), newest first.
 final class StackReleases implements Subcommand.Action {
     private static final int CHANGES_SHOWN = 3;
     private static final CommandUsage USAGE = CommandUsage.of(

@@ -9,7 +9,7 @@ import io.panal.client.stack.StackRemoval;
 import java.io.IOException;
 import java.util.List;
 
-/// `stack rm`.
+/// Implements `stack rm`, which removes one or more stacks.
 final class StackRemove implements Subcommand.Action {
     private static final CommandUsage USAGE = new CommandUsage(
             "panal stack rm",

@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// `stack rollback`.
+/// Implements `stack rollback`, which returns a whole stack to the previous good release or to a chosen release.
 final class StackRollback implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal stack rollback",

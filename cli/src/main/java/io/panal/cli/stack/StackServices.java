@@ -12,7 +12,7 @@ import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.List;
 
-/// `stack services`.
+/// Implements `stack services`, which lists the services of a stack.
 final class StackServices implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal stack services",

@@ -25,13 +25,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The files beside a compose file, and whether the daemon has the same ones.
+/// Gives the stack planner access to the client's local files, and checks whether the daemon sees the same files.
 ///
-/// @param engine empty for a command that needs no swarm
+/// @param engine the daemon; empty for a command that needs no swarm
 record ThisHost(Optional<EngineClient> engine) implements ClientHost {
     @Override
     public boolean exists(String path) {
-        // What the user may not look at can exist, and reading it gives the better message.
+        // An inaccessible path may still exist, and reading the path produces the better error message.
         return !java.nio.file.Files.notExists(Path.of(path));
     }
 
@@ -48,7 +48,8 @@ record ThisHost(Optional<EngineClient> engine) implements ClientHost {
         }
     }
 
-    /// Reads a tree in the order of its names, and stops as soon as it is too large.
+    /// Reads a directory tree into memory in name order, and fails as soon as a size or file count limit is
+    /// exceeded.
     private static final class TreeReader {
         private final List<Entry> entries = new ArrayList<>();
         private final int atMostBytes;
@@ -101,7 +102,8 @@ record ThisHost(Optional<EngineClient> engine) implements ClientHost {
             }
         }
 
-        /// Java replaces the bytes that it cannot decode, and the file would arrive under another name.
+        /// Returns a file name as a string, rejecting a name that is invalid in the locale. Java replaces
+        /// undecodable bytes, so the file would be deployed under another name.
         private static String requireDecodable(Path name) throws IOException {
             if (name.toString().contains("\uFFFD")) {
                 throw new IOException("the name %s is not in the encoding of your locale".formatted(name));

@@ -1,6 +1,7 @@
-/// `panal stack`: services, networks, secrets and configs that belong together by a label.
+/// Implements `panal stack`, for services, networks, secrets and configs that a label groups into a stack.
 ///
-/// **Invariant:** what belongs to a stack is what carries its label; nothing else is looked at or removed.
+/// **Invariant:** a stack consists of exactly the objects with the stack's label; no other object is examined or
+/// removed.
 @NullMarked
 package io.panal.cli.stack;
 

@@ -10,7 +10,7 @@ import io.panal.client.text.Text;
 import io.panal.core.access.Operation;
 import java.io.IOException;
 
-/// `swarm join-token`.
+/// Implements `swarm join-token`, which prints or rotates the join token for workers or managers.
 final class JoinTokenCommand implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal swarm join-token", "[OPTIONS] (worker|manager)", "Manage join tokens", """
@@ -53,7 +53,7 @@ final class JoinTokenCommand implements Subcommand.Action {
 
     /// Prints the command with which another node joins.
     ///
-    /// @param node the manager with the address for this command
+    /// @param node the ID of the manager whose address the command uses
     static void printCommand(Session session, String node, String role) throws CommandFailure, IOException {
         JsonObject manager = session.engine().get(Operation.NODE_INSPECT, node);
         JsonObject swarm = session.engine().get(Operation.SWARM_INSPECT);

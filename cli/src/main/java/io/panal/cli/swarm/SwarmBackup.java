@@ -10,7 +10,8 @@ import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.List;
 
-/// `swarm backup`.
+/// Implements `swarm backup`, which backs up the swarm's state and built images with restic, and optionally sets a
+/// schedule.
 final class SwarmBackup implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal swarm backup",

@@ -14,7 +14,7 @@ import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.List;
 
-/// `swarm ca`: prints the root certificate, or rotates it.
+/// Implements `swarm ca`, which prints or rotates the swarm's root CA certificate.
 final class SwarmCa implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal swarm ca", "[OPTIONS]", "Display and rotate the root CA", """
@@ -112,6 +112,8 @@ final class SwarmCa implements Subcommand.Action {
                 () -> display.printMessage("", "Operation continuing in background."));
     }
 
+    /// Updates the progress bars of a CA rotation, and returns whether all nodes have the new certificate and
+    /// trust root.
     private static boolean showRotationProgress(ProgressDisplay display, JsonObject swarm, List<JsonObject> nodes) {
         JsonObject expected = swarm.tree("TLSInfo");
         display.updateLine(ROOT_DIGEST_LABEL, "sha256:" + Hashes.hex(expected.text("TrustRoot")));

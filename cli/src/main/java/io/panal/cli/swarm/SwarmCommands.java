@@ -5,7 +5,7 @@ import io.panal.cli.volume.SwarmRecover;
 import java.util.List;
 import java.util.Optional;
 
-/// The commands behind `swarm`.
+/// Defines the subcommands of `panal swarm`.
 public final class SwarmCommands {
     private static final List<String> NAMES = List.of(
             "backup",
@@ -23,6 +23,7 @@ public final class SwarmCommands {
 
     private SwarmCommands() {}
 
+    /// Returns the command group `panal swarm`.
     public static Subcommand group() {
         return new Subcommand.Group("panal swarm", "Manage Swarm", NAMES, SwarmCommands::find);
     }

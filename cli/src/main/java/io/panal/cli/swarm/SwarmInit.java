@@ -16,7 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// `swarm init`.
+/// Implements `swarm init`, which creates a swarm with this node as the first manager, and prints the join
+/// command.
 final class SwarmInit implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal swarm init",

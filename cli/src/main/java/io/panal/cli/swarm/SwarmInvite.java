@@ -10,7 +10,8 @@ import io.panal.core.access.Operation;
 import io.panal.core.text.Durations;
 import java.io.IOException;
 
-/// `swarm invite`: prints the line to standard output, and explanations to standard error.
+/// Implements `swarm invite`, which prints a shell command that installs Panal on a new host and joins the swarm.
+/// The command is printed to stdout, and the explanations to stderr.
 final class SwarmInvite implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal swarm invite",
@@ -73,7 +74,7 @@ final class SwarmInvite implements Subcommand.Action {
         return 0;
     }
 
-    /// `1h` instead of Go's `1h0m0s`.
+    /// Formats a duration without trailing zero units: `1h` instead of Go's `1h0m0s`.
     private static String formatDuration(long nanoseconds) {
         return Durations.format(nanoseconds).replaceFirst("(?<=m)0s$", "").replaceFirst("(?<=h)0m$", "");
     }

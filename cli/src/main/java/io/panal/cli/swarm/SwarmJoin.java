@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/// `swarm join`.
+/// Implements `swarm join`, which adds this node to a swarm as a worker or manager.
 final class SwarmJoin implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal swarm join",
@@ -47,7 +47,8 @@ final class SwarmJoin implements Subcommand.Action {
         return 0;
     }
 
-    /// `-` reads the token from standard input, because users of a host can see each other's command lines.
+    /// Returns the join token from `--token`, or from stdin for `-`, because users of a host can see each other's
+    /// command lines.
     private static String readToken(Arguments arguments, Session session) throws IOException {
         String token = arguments.text("token");
         return token.equals("-") ? new String(session.in().readAllBytes(), StandardCharsets.UTF_8).strip() : token;

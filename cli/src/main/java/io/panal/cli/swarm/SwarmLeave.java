@@ -9,7 +9,7 @@ import io.panal.client.session.CommandFailure;
 import io.panal.core.access.Operation;
 import java.io.IOException;
 
-/// `swarm leave`.
+/// Implements `swarm leave`, which takes this node out of the swarm.
 final class SwarmLeave implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal swarm leave",

@@ -15,7 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The options that change the swarm's spec, and the request for it.
+/// Parses the options that the swarm commands share, and sends updates of the swarm's spec.
 final class SwarmOptions {
     static final String OPTIONS = """
             --cert-expiry duration   Validity period for node certificates (ns|us|ms|s|m|h) (default 2160h0m0s)
@@ -28,7 +28,7 @@ final class SwarmOptions {
             --task-history-limit int   Task history retention limit (default 5)
             """;
 
-    /// What an update of the swarm replaces.
+    /// The credential, if any, that a swarm update rotates.
     enum Rotation {
         NOTHING,
         WORKER_TOKEN,
@@ -38,7 +38,7 @@ final class SwarmOptions {
 
     private SwarmOptions() {}
 
-    /// Applies all options that were given to a spec.
+    /// Applies the swarm options on the command line to a swarm spec, in place.
     static void apply(Arguments arguments, JsonObject spec) throws CommandFailure {
         if (arguments.has("task-history-limit")) {
             spec.make("Orchestration").put("TaskHistoryRetentionLimit", unsignedOption(arguments, "task-history-limit"));
@@ -58,7 +58,7 @@ final class SwarmOptions {
         }
     }
 
-    /// Applies the options for certificates to a spec.
+    /// Applies `--cert-expiry` and `--external-ca` to a swarm spec, in place.
     static void applyCaOptions(Arguments arguments, JsonObject spec) throws CommandFailure {
         if (arguments.has("cert-expiry")) {
             spec.make("CAConfig").put("NodeCertExpiry", durationOptionNanos(arguments, "cert-expiry"));
@@ -114,7 +114,7 @@ final class SwarmOptions {
         }
     }
 
-    /// Sends a changed spec with the version that was read.
+    /// Sends the swarm's changed spec with the version that was read, optionally rotating a credential.
     static void send(EngineClient engine, JsonObject swarm, Rotation rotation) throws IOException {
         RequestPath query = RequestPath.of(Operation.SWARM_UPDATE)
                 .with("version", swarm.number("Version.Index"))
@@ -124,7 +124,7 @@ final class SwarmOptions {
         engine.post(query, swarm.tree("Spec").map());
     }
 
-    /// An address to listen on, with its port.
+    /// Returns the value of `--listen-addr`, by default `0.0.0.0`, adding port 2377 if no port is set.
     static String listenAddress(Arguments arguments) {
         String address = arguments.text("listen-addr", "0.0.0.0:2377");
         boolean hasPort =
@@ -133,7 +133,7 @@ final class SwarmOptions {
         return hasPort || bracketed ? address : address + ":2377";
     }
 
-    /// The value of `--availability`, or empty.
+    /// Returns the validated value of `--availability`, or an empty string if absent.
     static String availability(Arguments arguments) throws CommandFailure {
         if (!arguments.has("availability")) {
             return "";

@@ -11,7 +11,8 @@ import io.panal.client.session.CommandFailure;
 import io.panal.core.access.Operation;
 import java.io.IOException;
 
-/// `swarm restore`. The repository's settings come from a file, because the secret was lost with the swarm.
+/// Implements `swarm restore`, which recreates a lost swarm from a backup. The repository's settings come from a
+/// file, because the secret was lost with the swarm.
 final class SwarmRestore implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal swarm restore",

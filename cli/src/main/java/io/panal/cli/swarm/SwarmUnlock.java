@@ -10,7 +10,7 @@ import io.panal.client.session.StandardStreams;
 import io.panal.core.access.Operation;
 import java.io.IOException;
 
-/// `swarm unlock`.
+/// Implements `swarm unlock`, which prompts for the unlock key and unlocks an autolocked manager.
 final class SwarmUnlock implements Subcommand.Action {
     private static final CommandUsage USAGE =
             CommandUsage.of("panal swarm unlock", "", "Unlock swarm", "", CommandUsage.Arity.NONE);

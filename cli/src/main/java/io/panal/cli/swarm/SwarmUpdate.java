@@ -13,7 +13,7 @@ import io.panal.core.access.Operation;
 import io.panal.core.model.Label;
 import java.io.IOException;
 
-/// `swarm update`.
+/// Implements `swarm update`, which changes the swarm's settings, or prints the help if no option is set.
 final class SwarmUpdate implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal swarm update",

@@ -9,7 +9,7 @@ import io.panal.client.session.CommandFailure;
 import io.panal.core.access.Operation;
 import java.io.IOException;
 
-/// `swarm unlock-key`.
+/// Implements `swarm unlock-key`, which prints or rotates the autolock key.
 final class UnlockKey implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal swarm unlock-key", "[OPTIONS]", "Manage the unlock key", """
@@ -56,7 +56,7 @@ final class UnlockKey implements Subcommand.Action {
         }
     }
 
-    /// Prints the key with instructions; nothing without a key.
+    /// Prints the unlock key with instructions; prints nothing for an empty key.
     static void print(Session session, String key) {
         if (!key.isEmpty()) {
             session.out().print("""

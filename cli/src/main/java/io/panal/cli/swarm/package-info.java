@@ -1,6 +1,7 @@
-/// `panal swarm`: creating, joining, leaving and changing the swarm.
+/// Implements `panal swarm`, which creates, joins, leaves and changes the swarm.
 ///
-/// **Invariant:** to change the swarm, it sends the whole spec that it read, with the requested changes.
+/// **Invariant:** a command changes the swarm by reading the whole spec, and sending that spec back with the
+/// requested changes.
 @NullMarked
 package io.panal.cli.swarm;
 

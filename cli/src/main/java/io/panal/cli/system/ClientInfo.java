@@ -7,7 +7,7 @@ import io.panal.client.session.CommandFailure;
 import io.panal.core.codec.Release;
 import io.panal.core.text.Architectures;
 
-/// The client's information, with docker's names.
+/// Provides the client section of `version` and `info`, with docker's field names.
 final class ClientInfo {
     private ClientInfo() {}
 
@@ -22,7 +22,7 @@ final class ClientInfo {
                 .put("Context", session.context());
     }
 
-    /// The processor architecture in Go's naming.
+    /// Returns this host's CPU architecture under Go's name, such as `amd64`.
     static String architecture() {
         return Architectures.toGoName(System.getProperty("os.arch", ""));
     }

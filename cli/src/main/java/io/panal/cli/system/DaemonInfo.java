@@ -6,7 +6,7 @@ import io.panal.core.text.Sizes;
 import java.util.List;
 import java.util.TreeSet;
 
-/// The daemon's part of `info`.
+/// Formats the server section of `panal info`.
 final class DaemonInfo {
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
@@ -132,7 +132,7 @@ final class DaemonInfo {
         out.add(" " + name + " version:", info.text(path + ".ID"));
     }
 
-    /// An option has the format `name=seccomp,profile=default`.
+    /// Appends the lines for one security option, which has the format `name=seccomp,profile=default`.
     private static void appendSecurityOption(Lines out, String option) {
         for (String part : option.split(",", -1)) {
             int equals = part.indexOf('=');

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// `panal events` lists the leader's decisions.
+/// Implements `panal events`, which lists the leader's recorded decisions with reasons.
 public final class EventsCommand {
     private static final String SUMMARY = """
             Show what the leader has decided, and why
@@ -36,6 +36,7 @@ public final class EventsCommand {
 
     private EventsCommand() {}
 
+    /// Returns the command `panal events`.
     public static Subcommand command() {
         return new Subcommand.Leaf(
                 CommandUsage.of(

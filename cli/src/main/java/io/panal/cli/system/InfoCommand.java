@@ -12,10 +12,11 @@ import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.List;
 
-/// `info`: information about the daemon and its swarm.
+/// Implements `panal info`, which prints information about the client, the daemon and the swarm.
 public final class InfoCommand implements Subcommand.Action {
     private InfoCommand() {}
 
+    /// Returns the command `panal info`.
     public static Subcommand command() {
         return new Subcommand.Leaf(
                 new CommandUsage(

@@ -11,12 +11,12 @@ final class Lines {
         out.append(line).append('\n');
     }
 
-    /// Adds a name and its value.
+    /// Appends a line with a name and a value, separated by a space.
     void add(String name, @Nullable Object value) {
         add(name + " " + (value == null ? "" : value));
     }
 
-    /// Adds a name and its value, unless the value is empty.
+    /// Appends a line with a name and the value at a JSON path, unless the value is missing or empty.
     void addIfPresent(String name, JsonObject holder, String path) {
         Object value = holder.at(path);
         if (value != null && !value.equals("")) {

@@ -8,10 +8,12 @@ import io.panal.core.access.Operation.Verb;
 import java.io.IOException;
 import java.util.List;
 
-/// Possible arguments of a command, from the daemon.
+/// Fetches object names from the daemon, for shell completion of a command's arguments.
 final class OperandCompletions {
-    /// @param word the argument's name in the usage line
-    /// @param name the field with an object's name
+    /// A kind of object whose names can be completed.
+    ///
+    /// @param word the placeholder in the usage line, such as `SERVICE`
+    /// @param name the JSON path of an object's name
     private record Kind(String word, String name) {}
 
     private static final String STACK_LABEL = "com.docker.stack.namespace";
@@ -24,8 +26,10 @@ final class OperandCompletions {
 
     private OperandCompletions() {}
 
-    /// @param operands the operands as in a usage line: `[OPTIONS] SERVICE [SERVICE...]`
-    /// @return empty if the line has no known argument, or no daemon answers
+    /// Returns the completion candidates for a command's arguments.
+    ///
+    /// @param operands the argument part of the usage line: `[OPTIONS] SERVICE [SERVICE...]`
+    /// @return empty if the line has no known placeholder, or no daemon responds
     static List<String> of(String operands, Session session) {
         if (operands.contains("(worker|manager)")) {
             return List.of("worker", "manager");
@@ -41,7 +45,7 @@ final class OperandCompletions {
         return List.of();
     }
 
-    /// A stack is what services say they belong to.
+    /// Returns the stack names found in the services' labels; empty if the request fails.
     private static List<String> stacks(Session session) {
         try {
             return session.engine().list(Operation.SERVICE_LIST).stream()

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// `completion`: scripts for shells, which ask this program for completions.
+/// Implements `panal completion`, which prints shell scripts that call this program for completion candidates.
 public final class ShellCompletion {
     private static final String BASH = """
             # bash completion for panal: source <(panal completion bash)
@@ -37,11 +37,14 @@ public final class ShellCompletion {
 
     private final @Nullable CommandLine commandLine;
 
+    /// Creates the completion commands.
+    ///
+    /// @param commandLine the command tree to complete; if null, completion requests exit with 1
     public ShellCompletion(@Nullable CommandLine commandLine) {
         this.commandLine = commandLine;
     }
 
-    /// The command with one subcommand for each shell.
+    /// Returns the command group `panal completion`, with one subcommand per shell.
     public Subcommand group() {
         return new Subcommand.Group(
                 "panal completion",
@@ -73,7 +76,8 @@ public final class ShellCompletion {
                 });
     }
 
-    /// The hidden command that the scripts call with the words so far; the last word may be incomplete.
+    /// Returns the hidden command `__complete`, which the scripts call with the words typed so far. The last word
+    /// may be incomplete.
     public Subcommand completeCommand() {
         var arity = new CommandUsage.Arity(0, Integer.MAX_VALUE, true);
         CommandUsage usage = CommandUsage.of("panal __complete", "[WORD...]", "Complete a line", "", arity);

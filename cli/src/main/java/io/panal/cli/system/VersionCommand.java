@@ -20,13 +20,14 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// `version`: of client and daemon.
+/// Implements `panal version`, which prints the versions of the client and the daemon.
 public final class VersionCommand implements Subcommand.Action {
     private static final DateTimeFormatter BUILD_TIME_FORMAT =
             DateTimeFormatter.ofPattern("EEE MMM ppd HH:mm:ss yyyy", Locale.ENGLISH);
 
     private VersionCommand() {}
 
+    /// Returns the command `panal version`.
     public static Subcommand command() {
         return new Subcommand.Leaf(
                 CommandUsage.of(
@@ -107,7 +108,7 @@ public final class VersionCommand implements Subcommand.Action {
         appendLine(out, "  Experimental:", details.get("Experimental"));
     }
 
-    /// Go's `time.ANSIC`; a text that is not RFC 3339 stays unchanged.
+    /// Converts an RFC 3339 timestamp to Go's `time.ANSIC` format. Any other string stays unchanged.
     private static String formatBuildTime(String time) {
         try {
             return BUILD_TIME_FORMAT.format(OffsetDateTime.parse(time).withOffsetSameInstant(ZoneOffset.UTC));

@@ -1,4 +1,4 @@
-/// Commands for information about the program and the daemon.
+/// Implements the commands that show information about the program and the daemon, and shell completion.
 ///
 /// **Invariant:** changes nothing.
 @NullMarked

@@ -3,8 +3,8 @@ package io.panal.cli.table;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Aligns cells that end with a tab, by the rules of Go's `text/tabwriter`: consecutive lines with a cell in a
-/// column share its width.
+/// Aligns tab-terminated cells by the rules of Go's `text/tabwriter`: consecutive lines with a cell in a column
+/// share that column's width.
 public final class Columns {
     private final int minWidth;
     private final int gutter;
@@ -18,15 +18,17 @@ public final class Columns {
         this.lines = lines;
     }
 
-    /// Uses the widths of docker's lists: a column has at least 10 characters, followed by three blanks.
+    /// Aligns a table like docker's lists, with columns at least 10 characters wide and three spaces apart.
     ///
-    /// @param text lines that each end with a line feed, with tabs between cells
+    /// @param text the lines, each ending with a line feed, with tabs between cells
     public static String align(String text) {
         return align(text, 10, 3);
     }
 
-    /// @param minWidth minimum width of a column, including the gap after it
-    /// @param gutter number of blanks between a column's widest cell and the next column
+    /// Aligns tab-separated cells into columns padded with spaces.
+    ///
+    /// @param minWidth the minimum width of a column, including the gap
+    /// @param gutter the number of spaces between a column's widest cell and the next column
     public static String align(String text, int minWidth, int gutter) {
         List<String[]> lines = new ArrayList<>();
         int at = 0;
@@ -52,6 +54,8 @@ public final class Columns {
         return cells.toArray(new String[0]);
     }
 
+    /// Writes a range of lines, recursively computing the widths of this column and the following columns for each
+    /// block of lines.
     private void format(int column, int from, int to) {
         int written = from;
         int line = from;

@@ -7,18 +7,18 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A kind of list: its default table, and the placeholders for `--format`.
+/// Defines the output of a list command: the default table, and the placeholders for `--format`.
 ///
-/// @param kind the type's name in the error for an unknown placeholder, such as `*node.nodeContext`
-/// @param table the default, such as `table {{.ID}}\t{{.Name}}`, with real tabs
-/// @param headers column headers by placeholder
+/// @param kind the Go type name in the error for an unknown placeholder, such as `*node.nodeContext`
+/// @param table the default format, such as `table {{.ID}}\t{{.Name}}`, with real tabs
+/// @param headers the column headers by placeholder
 public record ListKind(String kind, String table, Map<String, String> headers) {
     private static final String TABLE = "table";
 
-    /// The list as text; every line ends with a line feed.
+    /// Renders rows as text, ending every line with a line feed.
     ///
     /// @param format the value of `--format`: empty or `table`, `table TEMPLATE`, `json`, or `TEMPLATE`
-    /// @param rows values by placeholder, in their order
+    /// @param rows the values by placeholder, in output order
     /// @throws TemplateFailure if the template is invalid, or uses an unknown placeholder
     public String render(String format, List<? extends Map<String, @Nullable Object>> rows) {
         boolean isTable = format.isEmpty() || format.startsWith(TABLE);

@@ -1,6 +1,6 @@
-/// Lists in the docker client's formats: tables, or one line for each row by a template.
+/// Renders lists in the docker client's formats: as a table, or with a template per row.
 ///
-/// **Invariant:** converts rows to text; prints nothing and does not use a daemon.
+/// **Invariant:** only converts rows to text; prints nothing and does not use a daemon.
 @NullMarked
 package io.panal.cli.table;
 

@@ -19,12 +19,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Go's templates with the functions that the docker client adds.
+/// Parses Go templates with the extra functions of the docker client, such as `json` and `join`.
 public final class FormatTemplates {
     private static final Map<String, TemplateFunction> FUNCTIONS = functions();
 
     private FormatTemplates() {}
 
+    /// Parses the template of a `--format` option.
+    ///
     /// @throws TemplateFailure with Go's message if the template is invalid
     public static GoTemplate parse(String text) {
         return GoTemplate.parse(text, FUNCTIONS);
@@ -54,7 +56,8 @@ public final class FormatTemplates {
         };
     }
 
-    /// JSON for a line of a list, with escaped markup; the function `json` does not escape it.
+    /// Implements the template function `json`. HTML characters are escaped in a list row, but not in other
+    /// values.
     private static String json(@Nullable Object value) {
         return value instanceof Row row && !row.isObject() ? Json.compact(toJsonValue(row)) : Json.plain(toJsonValue(value));
     }
@@ -66,7 +69,7 @@ public final class FormatTemplates {
         return value == Missing.VALUE ? null : value;
     }
 
-    /// A row's values without its methods, in docker's order.
+    /// Returns a row's values without the template functions, in docker's field order.
     private static Map<String, @Nullable Object> toJsonValue(Row row) {
         Map<String, @Nullable Object> plain = row.isObject() ? new LinkedHashMap<>() : new TreeMap<>();
         for (Map.Entry<String, @Nullable Object> field : row.fields().entrySet()) {

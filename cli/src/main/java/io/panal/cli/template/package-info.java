@@ -1,6 +1,6 @@
-/// The templates of the docker client's `--format`.
+/// Implements the Go templates of the docker client's `--format`.
 ///
-/// **Invariant:** converts template and data to text, and reads nothing else.
+/// **Invariant:** converts a template and data to text, and reads nothing else.
 @NullMarked
 package io.panal.cli.template;
 

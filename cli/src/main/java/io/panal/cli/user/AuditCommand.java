@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// `panal audit`.
+/// Implements `panal audit`, which prints the audit log of changes and denied requests.
 public final class AuditCommand {
     private static final List<String> COLUMNS = List.of("Time", "User", "From", "Action", "Object", "Result", "Fields");
     private static final List<String> FILTERS = List.of("user", "stack");
@@ -35,6 +35,7 @@ public final class AuditCommand {
 
     private AuditCommand() {}
 
+    /// Returns the command `panal audit`.
     public static Subcommand command() {
         return new Subcommand.Leaf(
                 CommandUsage.of(
@@ -46,7 +47,9 @@ public final class AuditCommand {
                 AuditCommand::run);
     }
 
-    /// @return 1 if lines may be missing
+    /// Prints the matching audit log entries.
+    ///
+    /// @return the exit code: 1 if entries may be missing
     private static int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         Map<String, List<String>> filters = new TreeMap<>(arguments.filters());
         FILTERS.stream().filter(arguments::has).forEach(name -> filters.put(name, arguments.all(name)));

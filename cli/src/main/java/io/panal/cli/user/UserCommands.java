@@ -33,7 +33,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The commands behind `user`, and `whoami`.
+/// Implements `panal user`, which manages users with rights and keys, and `panal whoami`.
 public final class UserCommands {
     private static final List<String> NAMES = List.of("add", "ca", "ls", "rm", "update");
     private static final int DEFAULT_TASK_QUOTA = 100;
@@ -42,8 +42,10 @@ public final class UserCommands {
             "table {{.Name}}\t{{.Roles}}\t{{.Grants}}\t{{.Key}}\t{{.Expires}}",
             Map.of("Name", "NAME", "Roles", "ROLES", "Grants", "GRANTS", "Key", "KEY", "Expires", "EXPIRES"));
 
-    /// A list of a user's rights.
+    /// A list-valued role or grant of a user, with the option and the JSON field that set the list.
     private record Right(String flag, String field, String help) {
+        /// Returns the JSON object that contains this list: `Rights` for a role, or `Rights.Grants` for a
+        /// grant.
         JsonObject parentObject(JsonObject rights) {
             return ROLES.contains(this) ? rights : rights.make("Grants");
         }
@@ -74,10 +76,12 @@ public final class UserCommands {
 
     private UserCommands() {}
 
+    /// Returns the command group `panal user`.
     public static Subcommand group() {
         return new Subcommand.Group("panal user", "Manage who may use the swarm", NAMES, UserCommands::find);
     }
 
+    /// Returns the command `panal whoami`, which prints the caller's identity and rights.
     public static Subcommand whoami() {
         return new Subcommand.Leaf(
                 CommandUsage.of(
@@ -292,7 +296,7 @@ public final class UserCommands {
             }
             files.put("cert.pem", Pem.text(Pem.certificates(Path.of(arguments.text("cert")))));
         } else {
-            // The swarm decides when a key ends, and can put that off.
+            // The certificate never expires: the swarm stores the key's expiry, which can be extended later.
             var clientKey = Certificates.client(name, Certificates.NO_EXPIRY);
             files.putAll(Map.of("cert.pem", Pem.text(clientKey.chain()), "key.pem", Pem.text(clientKey.key())));
         }

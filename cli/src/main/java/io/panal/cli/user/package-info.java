@@ -1,6 +1,6 @@
-/// `panal user`, `whoami` and `audit`.
+/// Implements `panal user`, `panal whoami` and `panal audit`.
 ///
-/// **Invariant:** a user's private key is made here, and never sent to the swarm.
+/// **Invariant:** a user's private key is generated on the client, and never sent to the swarm.
 @NullMarked
 package io.panal.cli.user;
 

@@ -21,7 +21,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// `stack backup`, `verify` and `restore`: those of `volume` for all pinned volumes of a stack.
+/// Implements `stack backup`, `stack verify` and `stack restore`, which apply the `volume` command of the same
+/// name to all pinned volumes of a stack.
 public final class StackBackups {
     private static final String OPTIONS = """
             --%s string   Secret with the repository's settings (default: the label io.panal.backup.to)
@@ -30,6 +31,7 @@ public final class StackBackups {
 
     private StackBackups() {}
 
+    /// Returns the command `panal stack backup`, which backs up a stack's volumes sequentially.
     public static Subcommand backup() {
         var usage = CommandUsage.of(
                 "panal stack backup",
@@ -41,6 +43,7 @@ public final class StackBackups {
                 usage, (arguments, session) -> runOnAllVolumes(Operation.VOLUME_BACKUP, arguments.text("to"), arguments, session));
     }
 
+    /// Returns the command `panal stack verify`, which tests the last backup of each of a stack's volumes.
     public static Subcommand verify() {
         var usage = CommandUsage.of(
                 "panal stack verify",
@@ -53,6 +56,8 @@ public final class StackBackups {
                 (arguments, session) -> runOnAllVolumes(Operation.VOLUME_VERIFY, arguments.text("from"), arguments, session));
     }
 
+    /// Returns the command `panal stack restore`, which replaces all of a stack's volumes with backups at the same
+    /// moment.
     public static Subcommand restore() {
         var usage = CommandUsage.of(
                 "panal stack restore",
@@ -63,7 +68,8 @@ public final class StackBackups {
         return new Subcommand.Leaf(usage, StackBackups::restore);
     }
 
-    /// One volume's failure does not keep the others from their turn.
+    /// Backs up or verifies each volume of the stack. A failed volume does not stop the others; all failures are
+    /// reported at the end.
     private static int runOnAllVolumes(Operation operation, String repository, Arguments arguments, Session session)
             throws CommandFailure, IOException {
         String kind = operation == Operation.VOLUME_BACKUP ? "Backup" : "Check";
@@ -75,7 +81,7 @@ public final class StackBackups {
             var backup = new VolumeBackup(name, arguments, session, kind);
             try {
                 if (!lastId.equals(volume.text(last))) {
-                    // It has had its turn beside another volume of its task.
+                    // The volume was already processed together with another volume of the same task.
                     backup.await(lastId);
                 } else if (hasRepository(volume, repository)) {
                     backup.run(RequestPath.of(operation, name).with("repository", repository));
@@ -130,9 +136,10 @@ public final class StackBackups {
         return 0;
     }
 
-    /// The user's choices come first, because a snapshot decides those of its companions.
+    /// Selects the snapshot to restore for each volume. The user's explicit choices come first, because a snapshot
+    /// determines the snapshots of the volumes that were backed up together.
     ///
-    /// @return by volume; an empty text means its last good backup
+    /// @return the snapshot by volume name; an empty string means the last good backup
     private static Map<String, String> chooseSnapshots(List<JsonObject> volumes, Arguments arguments) throws CommandFailure {
         Map<String, String> snapshots = new LinkedHashMap<>();
         for (String choice :
@@ -146,7 +153,7 @@ public final class StackBackups {
             }
             snapshots.put(words[0], words[1]);
         }
-        // A new swarm knows no backup at all.
+        // A new swarm has no record of any backup.
         boolean knowsNone = volumes.stream().noneMatch(volume -> volume.has("LastGoodBackup"));
         for (JsonObject volume : volumes) {
             if (hasRepository(volume, knowsNone || volume.has("LastGoodBackup") ? arguments.text("from") : "")) {
@@ -156,7 +163,8 @@ public final class StackBackups {
         return snapshots;
     }
 
-    /// Those that name a repository come first.
+    /// Lists a stack's pinned volumes, with the volumes that name a backup repository first. Fails if no volume
+    /// has a repository.
     private static List<JsonObject> listStackVolumes(String stack, String repository, Session session)
             throws CommandFailure, IOException {
         Set<String> services = session.engine().list(Operation.SERVICE_LIST).stream()
@@ -175,7 +183,8 @@ public final class StackBackups {
         return volumes;
     }
 
-    /// An external volume counts if only this stack mounts it. One that the running stack has dropped does not.
+    /// Returns whether a volume belongs to a stack. An external volume counts if no other stack mounts the volume;
+    /// a volume that the running stack no longer uses does not count.
     private static boolean belongsToStack(String stack, Set<String> services, JsonObject volume) {
         List<String> users = volume.texts("Services");
         boolean isLabelled = stack.equals(volume.strings("Labels").get(Deployment.STACK));

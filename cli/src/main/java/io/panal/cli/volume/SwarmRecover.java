@@ -25,8 +25,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/// `swarm recover`: gives up the nodes that are not ready, and restores their volumes on the others. It may be
-/// repeated.
+/// Implements `swarm recover`, which removes all nodes that are not ready, and restores the lost volumes on the
+/// remaining nodes. The command is idempotent.
 public final class SwarmRecover {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal swarm recover",
@@ -43,7 +43,7 @@ public final class SwarmRecover {
     private final Session session;
     private final EngineClient engine;
 
-    /// The nodes that get the volumes of lost ones, by the ids of those.
+    /// Maps the ID of each lost node to the ID of the node that receives the lost volumes.
     private final Map<String, String> replacementNodes = new HashMap<>();
 
     private SwarmRecover(Arguments arguments, Session session) throws CommandFailure {
@@ -52,6 +52,7 @@ public final class SwarmRecover {
         engine = session.engine();
     }
 
+    /// Returns the command `panal swarm recover`.
     public static Subcommand command() {
         return new Subcommand.Leaf(USAGE, (arguments, session) -> new SwarmRecover(arguments, session).run());
     }
@@ -74,7 +75,8 @@ public final class SwarmRecover {
         }
         List<String> failures = new ArrayList<>();
         Set<String> transfers = new HashSet<>();
-        // A volume without a repository of its own comes back beside one that has one.
+        // Volumes with a repository go first: a volume without a repository is restored together with such a
+        // volume.
         for (JsonObject volume : engine.list(Operation.VOLUME_LIST).stream()
                 .filter(SwarmRecover::isLost)
                 .sorted(Comparator.comparing(volume -> !volume.strings("Labels").containsKey(Label.BACKUP_TO.key())))
@@ -105,7 +107,8 @@ public final class SwarmRecover {
         return volume.text("State").equals("node removed");
     }
 
-    /// A new node with the same host name gets its labels, so that constraints hold again.
+    /// Demotes and removes a lost node. A ready node with the same hostname inherits the labels, so that placement
+    /// constraints match again.
     private void removeLostNode(JsonObject node, List<JsonObject> ready) throws IOException {
         String name = node.text("Description.Hostname");
         for (JsonObject replacement : ready) {
@@ -133,9 +136,10 @@ public final class SwarmRecover {
                 spec.map());
     }
 
-    /// Volumes that were on one node stay together, because a task may need several.
+    /// Starts recovering a lost volume from a standby or a backup. Volumes of the same lost node stay together,
+    /// because a task may need several.
     ///
-    /// @return the id of its transfer, unless that has ended
+    /// @return the ID of the volume's transfer; empty if the transfer has already ended
     private Optional<String> restore(JsonObject listedVolume) throws CommandFailure, IOException {
         String name = listedVolume.text("Name");
         JsonObject volume = VolumeCommands.fetchVolume(engine, name);
@@ -161,6 +165,8 @@ public final class SwarmRecover {
         return Optional.of(id);
     }
 
+    /// Returns whether to fail over instead of restoring: the standby is usable, and less than one replication
+    /// interval older than the last good backup, if any.
     private static boolean prefersStandby(JsonObject volume) {
         if (!VolumeFailover.isPossible(volume)) {
 return false;

@@ -16,12 +16,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Shows the progress of a move or a restore, until the services run with the new copy.
+/// Shows the progress of a volume move, restore or failover, until the services run with the new copy.
 final class TransferWatch {
     static final int INTERRUPTED_EXIT_CODE = 130;
     static final String FAILOVER_KIND = "failover";
 
-    /// Long enough for the managers to elect a leader, and for a daemon to start again.
+    /// The time for which polling tolerates an unresponsive manager: long enough for a leader election or a daemon
+    /// restart.
     static final Duration MANAGERS_TIMEOUT = Duration.ofSeconds(60);
 
     private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
@@ -35,8 +36,10 @@ final class TransferWatch {
     private Duration lastResponseAt;
     private Duration lastInProgressAt;
 
-    /// @param ids the ids of the transfers
-    /// @param kind `move`, `restore`, `take-over` or `recovery`
+    /// Creates a progress display for volume transfers.
+    ///
+    /// @param ids the IDs of the transfers
+    /// @param kind the operation's name in messages: `move`, `restore`, `take-over` or `recovery`
     TransferWatch(Session session, String name, Set<String> ids, String kind, boolean quiet) {
         this.session = session;
         this.name = name;
@@ -47,7 +50,9 @@ final class TransferWatch {
         this.lastInProgressAt = lastResponseAt;
     }
 
-    /// @throws CommandFailure if the transfer has failed, or its services do not run afterwards
+    /// Blocks until the transfers have completed and the volumes' services run.
+    ///
+    /// @throws CommandFailure if a transfer has failed, or the services do not start afterwards
     void await() throws CommandFailure, IOException {
         String cancel = kind.equals(FAILOVER_KIND) ? "" : ", and `panal volume cancel %s` ends it".formatted(name);
         ProgressPoller.pollUntil(
@@ -59,6 +64,7 @@ final class TransferWatch {
                                 .formatted(kind, cancel)));
     }
 
+    /// Polls once and returns whether the wait is over, tolerating an unreachable manager for [#MANAGERS_TIMEOUT].
     private boolean poll() throws CommandFailure {
         try {
             boolean isDone = poll(session.engine());
@@ -75,6 +81,7 @@ final class TransferWatch {
         }
     }
 
+    /// Fetches and displays the transfers' state, and returns whether all volumes are in use on the new nodes.
     private boolean poll(EngineClient engine) throws CommandFailure, IOException {
         List<JsonObject> watched = engine.list(Operation.VOLUME_LIST).stream()
                 .filter(volume ->
@@ -130,6 +137,8 @@ final class TransferWatch {
                         : step);
     }
 
+    /// Returns whether the transferred volumes are ready and the services run, and then prints a summary. Fails on
+    /// a volume problem or a timeout.
     private boolean checkReadiness(List<JsonObject> volumes) throws CommandFailure {
         Optional<String> open = Optional.empty();
         for (JsonObject volume : volumes) {
@@ -165,7 +174,8 @@ final class TransferWatch {
         return open.isEmpty();
     }
 
-    /// @return empty if the volume is ready, and its services run
+    /// Returns the reason why a transferred volume is not in use yet; empty if the volume is ready and the
+    /// services run.
     private static Optional<String> findWaitReason(JsonObject volume) throws CommandFailure {
         if (!volume.text("State").equals("ready") || !volume.text("Notice").isEmpty()) {
             return Optional.of(

@@ -10,7 +10,8 @@ import io.panal.core.access.Operation;
 import io.panal.core.text.Sizes;
 import java.util.Set;
 
-/// `volume copies` and `volume adopt`.
+/// Implements `volume copies`, which lists a volume's copies on all nodes, and `volume adopt`, which replaces the
+/// volume with such a copy.
 final class VolumeAdopt {
     private VolumeAdopt() {}
 

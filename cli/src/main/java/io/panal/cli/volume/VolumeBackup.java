@@ -15,7 +15,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Locale;
 
-/// `volume backup` and `volume verify`: each begins its work, and waits for the end.
+/// Implements `volume backup` and `volume verify`, which start a backup or a test restore, and wait for the
+/// result.
 final class VolumeBackup {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal volume backup",
@@ -32,7 +33,7 @@ final class VolumeBackup {
     private final String name;
     private final boolean isQuiet;
 
-    /// `Backup` or `Check`, as in the names of the API.
+    /// The operation as spelled in the API's field names: `Backup` or `Check`.
     private final String kind;
 
     private final ProgressDisplay display;
@@ -88,7 +89,7 @@ final class VolumeBackup {
         await(id);
     }
 
-    /// Waits for the end of a backup or check, and prints its result.
+    /// Waits for the backup or check with this ID to end, and prints the result.
     void await(String id) throws CommandFailure, IOException {
         ProgressPoller.pollUntil(
                 session,

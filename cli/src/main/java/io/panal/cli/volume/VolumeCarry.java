@@ -18,7 +18,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// `volume carry`.
+/// Implements `volume carry`, which hands volumes over between Docker and Panal on the same server, without
+/// copying.
 final class VolumeCarry {
     private VolumeCarry() {}
 
@@ -90,16 +91,17 @@ final class VolumeCarry {
         return status;
     }
 
+    /// The node that holds a volume to hand over. Both fields are empty for the daemon's own server.
     private record Server(String id, String hostname) {}
 
     private static String displayName(String hostname) {
         return hostname.isEmpty() ? "this server" : hostname;
     }
 
-    /// Finds each volume's server, and never guesses. Carried volumes count too, so that a repeated command does not
-    /// take an old copy.
+    /// Finds the server of each volume, and fails if the location is ambiguous. Volumes that were already handed
+    /// over count too, so that a repeated command does not pick a stale copy.
     ///
-    /// @return without the volumes that only the daemon's server can have
+    /// @return the server by volume name, omitting volumes that only the daemon's own server can have
     private static Map<String, Server> locateVolumes(List<String> names, boolean isBack, EngineClient engine)
             throws CommandFailure, IOException {
         Map<String, Server> servers = new TreeMap<>();

@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/// The commands behind `volume`.
+/// Defines the subcommands of `panal volume`, and implements `inspect` and `cancel`.
 public final class VolumeCommands {
 
     private static final List<String> NAMES = List.of(
@@ -33,6 +33,7 @@ public final class VolumeCommands {
 
     private VolumeCommands() {}
 
+    /// Returns the command group `panal volume`.
     public static Subcommand group() {
         return new Subcommand.Group("panal volume", "Manage the swarm's volumes", NAMES, VolumeCommands::find);
     }

@@ -18,7 +18,8 @@ import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import java.util.Set;
 
-/// `volume takeover`.
+/// Implements `volume takeover`, which fails a lost node's volume over to the standby, the replica on another
+/// node.
 final class VolumeFailover {
     private VolumeFailover() {}
 
@@ -41,7 +42,7 @@ final class VolumeFailover {
         if (!volume.text("Standby.Refusal").isEmpty()) {
             throw CommandFailure.because(volume.text("Standby.Refusal"));
         }
-        // Without a standby, the leader says why not.
+        // Without a standby, send the request anyway: the leader's error explains the reason.
         if (volume.has("Standby")) {
             session.out().print(formatLossWarning(volume, session.now()));
             if (!arguments.isOn("force") && !Confirmation.confirm(session, "Are you sure you want to continue? [y/N] ")) {
@@ -58,14 +59,15 @@ final class VolumeFailover {
         return volume.has("Standby") && volume.text("Standby.Refusal").isEmpty();
     }
 
-    /// @return the id of its outcome
+    /// Requests the failover of a volume at the epoch that was read, and returns the ID under which the result is
+    /// reported.
     static String begin(JsonObject volume, Session session) throws CommandFailure, IOException {
         RequestPath path =
                 RequestPath.of(Operation.VOLUME_TAKEOVER, volume.text("Name")).with("version", volume.number("Epoch"));
         return session.engine().post(path, null).text("ID");
     }
 
-    /// Lines that say what a take-over gives up.
+    /// Returns the lines that tell the user which writes a failover to the standby would lose.
     static String formatLossWarning(JsonObject volume, Instant now) {
         JsonObject standby = volume.tree("Standby");
         String owner = volume.text("Hostname");
@@ -107,14 +109,14 @@ final class VolumeFailover {
                                 .formatted(owner);
     }
 
-    /// Returns what a standby lacks, such as `no write` or `up to 36s of writes`.
+    /// Describes the writes that a standby lacks, such as `no write` or `up to 36s of writes`.
     ///
     /// @param standby a volume's `Standby` or `LastTakeover`, with `LossSeconds`
     static String describeLoss(JsonObject standby) {
         return Standby.describeLoss(Duration.ofSeconds(standby.number("LossSeconds")));
     }
 
-    /// The age of a standby's copy, such as `14 s` or `3 hours`.
+    /// Formats the age of a standby's copy, such as `14 s` or `3 hours`.
     static String age(JsonObject standby, Instant now) {
         long seconds = Math.max(
                 0,

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// `volume ls`.
+/// Implements `volume ls`, which lists the pinned volumes with node, status, last backup and standby.
 final class VolumeList implements Subcommand.Action {
     private static final CommandUsage USAGE = new CommandUsage(
             "panal volume ls",
@@ -116,7 +116,9 @@ final class VolumeList implements Subcommand.Action {
         return standby.text("Error").isEmpty() ? text : text + " (the latest failed)";
     }
 
-    /// @param kind `Backup` or `Check`
+    /// Formats the age of a volume's last successful backup or check, noting a later failure.
+    ///
+    /// @param kind the operation: `Backup` or `Check`
     private static String formatLastSuccess(String kind, JsonObject volume, Instant now) {
         JsonObject last = volume.tree("LastGood" + kind);
         String good = last.has("At")

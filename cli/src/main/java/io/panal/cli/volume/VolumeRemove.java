@@ -18,7 +18,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// `volume rm` and `volume forget`.
+/// Implements `volume rm`, which deletes a volume's files, and `volume forget`, which abandons the data so that
+/// services can start on another node.
 final class VolumeRemove {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

@@ -15,7 +15,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 
-/// `volume restore`, `snapshots` and `repository`. The volume need not exist for them.
+/// Implements `volume restore`, `volume snapshots` and `volume repository`. None of these commands requires the
+/// volume to exist.
 final class VolumeRestore {
     private static final String FROM_OPTION =
             "--from string   Secret with the repository's settings (default: the label io.panal.backup.to)\n";
@@ -49,14 +50,17 @@ final class VolumeRestore {
         return 0;
     }
 
-    /// Says which snapshot the manager has chosen.
+    /// Starts a restore, and prints which snapshot the manager has chosen.
     ///
-    /// @return the transfer's id
+    /// @return the transfer's ID
     static String begin(String name, RequestPath path, Session session) throws CommandFailure, IOException {
         return announce(name, session.engine().post(path, null), session);
     }
 
-    /// @return the transfer's id
+    /// Prints the snapshot of a started restore, with warnings about a newer snapshot, a failed check or changed
+    /// secrets.
+    ///
+    /// @return the transfer's ID
     static String announce(String name, JsonObject response, Session session) throws CommandFailure, IOException {
         List<String> others = response.texts("Companions");
         session.out()

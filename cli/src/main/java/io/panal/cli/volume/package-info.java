@@ -1,6 +1,6 @@
-/// `panal volume`: the swarm's pinned volumes.
+/// Implements `panal volume`, which manages the swarm's pinned volumes.
 ///
-/// **Invariant:** a command that waits ends with status 0 only if its work has succeeded.
+/// **Invariant:** a command that waits exits with status 0 only if the operation has succeeded.
 @NullMarked
 package io.panal.cli.volume;
 

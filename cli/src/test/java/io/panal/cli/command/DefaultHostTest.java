@@ -6,6 +6,7 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Tests which daemon socket the command line uses by default.
 class DefaultHostTest {
     @ParameterizedTest
     @CsvSource({

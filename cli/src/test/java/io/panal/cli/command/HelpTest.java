@@ -18,8 +18,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// The help of the docker client 28.2.2, 80 characters wide, with this program's name, and with `swarm invite`,
-/// `swarm update --allow`, `node rebalance`, `node what-if` and `service why`, which docker does not have.
+/// Compares the help texts with the help of the docker client 28.2.2, at 80 columns. The expected files have this
+/// program's name, and add `swarm invite`, `swarm update --allow`, `node rebalance`, `node what-if` and
+/// `service why`, which docker lacks.
 class HelpTest {
     static Stream<Path> recordedHelpFiles() throws IOException {
         try (Stream<Path> files = Files.list(Path.of("src/test/resources/help"))) {

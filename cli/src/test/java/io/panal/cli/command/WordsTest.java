@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Tests the parsing of command-line options and arguments.
 class WordsTest {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal service create",

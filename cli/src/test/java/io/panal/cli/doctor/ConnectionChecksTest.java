@@ -12,6 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/// Tests the checks of `panal doctor` for the ports and the path MTU between nodes.
 class ConnectionChecksTest {
     @TempDir
     private Path root;

@@ -22,7 +22,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `panal doctor --fix` with a daemon that adds its rule once it is permitted to.
+/// Tests `panal doctor --fix` against a fake daemon that adds a firewall rule once permitted.
 class DoctorFixTest {
     @TempDir
     Path root;

@@ -14,7 +14,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Tests each check with a host that has the problem, and with one that does not.
+/// Tests each host check of `panal doctor` against a fake host with the problem, and a fake host without the
+/// problem.
 class HostChecksTest {
     private static final String DISK = """
             Filesystem     1024-blocks      Used Available Capacity Mounted on
@@ -24,7 +25,7 @@ class HostChecksTest {
     @TempDir
     private Path root;
 
-    /// Answers of programs, by the beginning of their command lines; all other programs succeed without output.
+    /// The faked results of programs, by command-line prefix. All other programs succeed without output.
     private final Map<String, InspectedHost.Outcome> programs = new LinkedHashMap<>();
 
     private InspectedHost host;

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Tests the table, formats and filters of `panal machine ls` for compatibility with docker-machine.
 class ListCommandTest {
     private static final List<MachineListing> TWO_MACHINES =
             List.of(listing("default", MachineState.RUNNING, "28.5.2"), listing("node2", MachineState.STOPPED, ""));

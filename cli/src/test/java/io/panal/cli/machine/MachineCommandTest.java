@@ -17,10 +17,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Tests the options, help and error messages of `panal machine`, without creating machines.
 class MachineCommandTest {
     @TempDir
     Path storage;
 
+    /// The exit code, stdout and stderr of one command.
     private record RunResult(int exit, String out, String err) {}
 
     private RunResult runMachineCommand(String line) {

@@ -19,7 +19,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/// A swarm in which one node's network has one difference until it is repaired.
+/// Tests `panal network doctor` against a fake swarm in which one node's network differs from the desired state
+/// until repaired.
 class NetworkDoctorTest {
     private static final String RESPONSE_TEMPLATE = """
             {"Scope":"%s","Nodes":[

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/// A swarm with two managers; the client talks to the first.
+/// Tests `panal registry` against a fake swarm with two managers. The client is connected to the first manager.
 class RegistryCommandTest {
     private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
     private final List<String> writeRequests = new ArrayList<>();

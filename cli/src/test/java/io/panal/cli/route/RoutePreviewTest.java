@@ -20,7 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// From a compose file and Traefik's own files to the rules of a route, or the reason for none.
+/// Tests that `panal route preview` derives a route's rules from a compose file and Traefik's configuration files,
+/// or explains why there is no route.
 class RoutePreviewTest {
     private static final String PASSWORD_HASH = "$2y$05$" + "a".repeat(53);
 
@@ -51,7 +52,10 @@ class RoutePreviewTest {
                 """.formatted(PASSWORD_HASH));
     }
 
-    /// @param label a label below `traefik.`; `r.` is the router
+    /// Runs `panal route preview` on a stack with one more Traefik flag and label, and returns the output and exit
+    /// status.
+    ///
+    /// @param label a label without the prefix `traefik.`, in which `r.` abbreviates the router's prefix
     private String preview(String flag, String label, String... options) throws IOException {
         Path file = Files.writeString(
                 directory.resolve("s.yml"), """

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/// Tests reading compose files from the disk and from stdin.
 class DiskFilesTest {
     private static String text(Result found) {
         return found instanceof Result.Content(byte[] bytes) ? new String(bytes, StandardCharsets.UTF_8) : "" + found;

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+/// Tests the rendering of lists as docker-style tables, templates and JSON.
 class ListKindTest {
     private static final ListKind VOLUMES = new ListKind(
             "*formatter.volumeContext",

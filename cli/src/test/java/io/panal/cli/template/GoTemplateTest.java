@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Tests that `--format` templates render and fail as Go's templates do.
 class GoTemplateTest {
     private static final String DATA = """
             {"Name":"web","Replicas":3,"Ratio":0.25,"Up":true,"Down":false,"None":null,

@@ -6,15 +6,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// What a compose file cannot help changing in a service that `service create` made.
+/// Applies the unavoidable changes that a service made by `service create` undergoes when exported into a stack's
+/// compose file.
 final class Adoption {
     private static final String NAME_TEMPLATE = "\\{\\{\\s*\\.Service\\.Name\\s*}}";
 
     private Adoption() {}
 
-    /// The service with the stack's prefix and labels. Its previous name stays a name on its networks.
+    /// Returns a copy of a service with the stack's name prefix and labels. The previous name remains as a network
+    /// alias.
     ///
-    /// @param networks names by id
+    /// @param networks the network names by ID
     static JsonObject adoptInto(String stack, JsonObject service, Map<String, String> networks) {
         JsonObject spec =
                 CanonicalSpec.of(ChosenPorts.specWithAssignedPorts(service), networks).copy();

@@ -14,10 +14,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// A service's specification without empty and default values, and with sorted lists, so that equivalent
-/// specifications are equal whichever client wrote them.
+/// Normalizes a service spec by dropping empty and default values and sorting lists, so that equivalent specs from
+/// different clients are equal.
 final class CanonicalSpec {
-    /// Defaults of missing values (Docker 20.10, `insertDefaults=true`). For these, zero and false have a meaning.
+    /// The default values by field path (Docker 20.10, `insertDefaults=true`). For these fields, zero and false
+    /// are significant.
     private static final Map<String, Object> DEFAULTS = Map.ofEntries(
             Map.entry("TaskTemplate.Runtime", "container"),
             Map.entry("TaskTemplate.ContainerSpec.Isolation", "default"),
@@ -37,7 +38,7 @@ final class CanonicalSpec {
             Map.entry("RollbackConfig.FailureAction", "pause"),
             Map.entry("RollbackConfig.Order", "stop-first"));
 
-    /// Members for which a missing value differs from every value.
+    /// The paths of fields whose absence differs from every value, even from zero or empty.
     private static final Set<String> PRESENCE_SENSITIVE = Set.of(
             "TaskTemplate.ContainerSpec.Init",
             "TaskTemplate.Resources.SwapBytes",
@@ -47,7 +48,7 @@ final class CanonicalSpec {
             "Mode.ReplicatedJob",
             "Mode.GlobalJob");
 
-    /// Lists whose order has no meaning.
+    /// The paths of lists whose order is insignificant, and which are sorted for comparison.
     private static final Set<String> UNORDERED = Set.of(
             "TaskTemplate.Networks",
             "TaskTemplate.Networks.Aliases",
@@ -64,7 +65,9 @@ final class CanonicalSpec {
 
     private CanonicalSpec() {}
 
-    /// @param networks names by id; a specification may contain either
+    /// Returns a normalized copy of a service spec, for comparison.
+    ///
+    /// @param networks the network names by ID, because a spec may contain either
     static JsonObject of(JsonObject spec, Map<String, String> networks) {
         JsonObject plain = spec.copy();
         // Older clients write the networks beside the task template.
@@ -78,7 +81,7 @@ final class CanonicalSpec {
             network.put("Target", networks.getOrDefault(target, target));
             network.put("Aliases", network.texts("Aliases").stream().distinct().toList());
         }
-        // It only repeats how a file has spelled the image.
+        // This label only records how a compose file spelled the image.
         plain.tree("Labels").map().remove(StackPlan.IMAGE_LABEL);
         normalizeContainer(plain.tree("TaskTemplate.ContainerSpec"));
         makeTargetsAbsolute(plain.trees("TaskTemplate.ContainerSpec.Configs"), "/");
@@ -101,7 +104,8 @@ final class CanonicalSpec {
         return ImageNames.withDefaultTag(ImageNames.familiar(name));
     }
 
-    /// Chooses one of the spellings that give the same container.
+    /// Rewrites a container spec's image, environment, hosts, capabilities and mounts to one canonical spelling,
+    /// in place.
     private static void normalizeContainer(JsonObject container) {
         container.put("Image", normalizeImage(container.text("Image")));
         Map<String, String> variables = new TreeMap<>();
@@ -129,7 +133,7 @@ final class CanonicalSpec {
         }
     }
 
-    /// Completes the paths of files that are given by their name alone.
+    /// Prefixes the relative target paths of secret or config references with the default directory.
     private static void makeTargetsAbsolute(List<JsonObject> references, String directory) {
         for (JsonObject reference : references) {
             String name = reference.text("File.Name");
@@ -139,7 +143,7 @@ final class CanonicalSpec {
         }
     }
 
-    /// @return null for an empty or default value
+    /// Recursively removes empty and default values from the value at a path; returns null if nothing remains.
     private static @Nullable Object stripDefaults(String path, @Nullable Object value) {
         return switch (value) {
             case null -> null;
@@ -165,7 +169,8 @@ final class CanonicalSpec {
         return retained.isEmpty() && !PRESENCE_SENSITIVE.contains(path) ? null : retained;
     }
 
-    /// Whether users choose the names of the members, such as labels; an empty value is valid there.
+    /// Returns whether the object at a path has user-defined keys, such as labels. Empty values are significant
+    /// there.
     private static boolean hasUserDefinedKeys(String path) {
         return path.endsWith("Labels") || path.endsWith(".Options") || path.endsWith("Sysctls");
     }

@@ -9,14 +9,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// The steps from the current stack to the target, in this order.
+/// The steps that turn the current stack into the target stack, in execution order.
 ///
-/// @param parts networks, secrets and configs to create
-/// @param serviceRemovals services to remove, before others need their ports
-/// @param services services to create or update
-/// @param unused networks, secrets and configs to remove
-/// @param unchanged names of services that do not differ
-/// @param kept objects that are no longer in the file, without `--prune`
+/// @param parts the networks, secrets and configs to create or relabel
+/// @param serviceRemovals the services to remove, which frees ports for other services
+/// @param services the services to create or update
+/// @param unused the networks, secrets and configs to remove
+/// @param unchanged the names of the services that do not differ
+/// @param kept the objects that are no longer in the file, but stay without `--prune`
 record Changes(
         List<DeploymentStep> parts,
         List<DeploymentStep> serviceRemovals,
@@ -24,6 +24,8 @@ record Changes(
         List<DeploymentStep> unused,
         List<String> unchanged,
         List<String> kept) {
+    /// Computes the steps from the current stack to the target stack.
+    ///
     /// @param specs the target's services with pinned images
     /// @param prune whether to remove objects that are no longer in the file
     static Changes between(
@@ -55,7 +57,7 @@ record Changes(
         return parts.isEmpty() && serviceRemovals.isEmpty() && services.isEmpty() && unused.isEmpty();
     }
 
-    /// All steps in order.
+    /// Returns all steps in execution order.
     List<DeploymentStep> steps() {
         List<DeploymentStep> all = new ArrayList<>(parts);
         all.addAll(serviceRemovals);
@@ -72,6 +74,7 @@ record Changes(
         }
     }
 
+    /// Adds the steps that create missing networks, and that create or relabel secrets and configs.
     private void addParts(CurrentStack present, TargetStack target, FileVersions versions) {
         for (JsonObject network : target.of(ObjectKind.NETWORK)) {
             if (!present.of(ObjectKind.NETWORK).containsKey(network.text("Name"))) {
@@ -122,7 +125,8 @@ record Changes(
         }
     }
 
-    /// Removes former versions and copies of files, except those that a service needs for a rollback.
+    /// Adds steps that remove previous versions and copies of files, unless a service needs the file for a
+    /// rollback. Other unused objects are removed only with `prune`.
     private void addUnused(
             CurrentStack present, TargetStack target, FileVersions versions, List<JsonObject> specs, boolean prune) {
         Set<String> used = new HashSet<>();
@@ -169,7 +173,8 @@ record Changes(
         return names;
     }
 
-    /// Adds the ids of secrets and configs, and the names of secrets in labels.
+    /// Collects the IDs of the secrets and configs that a spec mounts, and the names of the secrets that labels
+    /// refer to.
     private static void addReferences(JsonObject spec, Set<String> ids) {
         ids.addAll(LabelledSecrets.names(spec));
         for (ObjectKind kind : ObjectKind.FILES) {

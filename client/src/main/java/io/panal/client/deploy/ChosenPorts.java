@@ -5,11 +5,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The published ports that a swarm has chosen. Only a service's endpoint has their numbers.
+/// Copies automatically assigned published ports into a service's spec. Only the service's endpoint records the
+/// assigned numbers.
 public final class ChosenPorts {
     private ChosenPorts() {}
 
-    /// A copy of the service's specification that asks for these numbers. Each task chooses its host ports anew.
+    /// Returns a copy of a service's spec that explicitly requests the ports that the swarm has assigned.
+    /// Host-mode ports are still assigned per task.
     public static JsonObject specWithAssignedPorts(JsonObject service) {
         JsonObject spec = service.tree("Spec").copy();
         List<JsonObject> requested = spec.trees("EndpointSpec.Ports");

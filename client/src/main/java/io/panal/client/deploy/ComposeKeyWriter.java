@@ -6,11 +6,13 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Puts the members of the Engine API's objects under the keys of a compose file.
+/// Copies fields of Engine API objects to the keys of a compose file, converting durations and sizes.
 final class ComposeKeyWriter {
     private ComposeKeyWriter() {}
 
-    /// @param keys pairs such as `Dir=working_dir`
+    /// Returns a new object with the selected fields under compose keys.
+    ///
+    /// @param keys the whitespace-separated mappings, such as `Dir=working_dir`
     static JsonObject of(JsonObject from, String keys) {
         JsonObject written = JsonObject.empty();
         copy(from, written, keys);
@@ -45,7 +47,7 @@ final class ComposeKeyWriter {
         return text.equals(number.toString()) ? number : text;
     }
 
-    /// Leaves out what is null or empty.
+    /// Sets a value at a dotted path, creating parent objects, unless the value is null or empty.
     static void put(JsonObject to, String path, @Nullable Object value) {
         if (value != null && !List.of("", List.of(), Map.of()).contains(value)) {
             int dot = path.lastIndexOf('.');

@@ -10,7 +10,7 @@ import java.util.Map;
 
 /// Translates a service's specification into the keys and values of compose files.
 final class ComposeNames {
-    /// Prefixes of members, longer ones first.
+    /// Maps path prefixes of the service spec to compose keys, one per line, with longer prefixes first.
     private static final String KEYS = """
             TaskTemplate.ContainerSpec.Image=image
             TaskTemplate.ContainerSpec.Command=entrypoint
@@ -62,7 +62,7 @@ final class ComposeNames {
 
     private ComposeNames() {}
 
-    /// The compose key for a member of the specification.
+    /// Returns the compose key for a field path of the service spec, or the path unchanged if there is no key.
     static String key(String path) {
         for (String line : KEYS.lines().toList()) {
             int equals = line.indexOf('=');
@@ -74,7 +74,7 @@ final class ComposeNames {
         return path;
     }
 
-    /// A value as users write it.
+    /// Formats a spec value in compose notation, such as `10s` for nanoseconds or `64M` for bytes.
     static String value(String path, Object value) {
         return switch (value) {
             case Map<?, ?> members -> formatObject(path, JsonObject.of(members));
@@ -109,7 +109,7 @@ final class ComposeNames {
                 .toPlainString();
     }
 
-    /// Shortens the digest.
+    /// Truncates the digest of an image reference to 12 digits.
     private static String shortenDigest(String reference) {
         int at = reference.indexOf("@sha256:");
         int end = at + "@sha256:".length() + DIGEST_DIGITS;

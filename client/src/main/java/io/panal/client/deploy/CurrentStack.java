@@ -17,9 +17,9 @@ import java.util.TreeMap;
 
 /// The objects of a stack that exist in the swarm.
 ///
-/// @param parts networks, secrets and configs of the stack, by name
+/// @param parts the stack's networks, secrets and configs, by name
 /// @param services the services, by name
-/// @param outside existing external objects that the stack uses, by name
+/// @param outside the existing external objects that the stack uses, by name
 record CurrentStack(
         Map<ObjectKind, Map<String, JsonObject>> parts,
         Map<String, JsonObject> services,
@@ -73,7 +73,7 @@ record CurrentStack(
         return outside.getOrDefault(kind, Map.of());
     }
 
-    /// Network names by id.
+    /// Returns the names of the stack's own and external networks, by ID.
     Map<String, String> networks() {
         Map<String, String> names = new HashMap<>();
         of(ObjectKind.NETWORK).forEach((name, network) -> names.put(ObjectKind.NETWORK.idOf(network), name));
@@ -81,11 +81,13 @@ record CurrentStack(
         return names;
     }
 
+    /// Returns a list request that is filtered by the stack's label.
     static RequestPath listRequest(Operation list, String stack) {
         return RequestPath.of(list).filter("label", LABEL + "=" + stack);
     }
 
-    /// Networks that services use although the file does not define them: `host` and `bridge`.
+    /// Returns the networks that services use although the file does not define these networks: `host` and
+    /// `bridge`.
     private static List<String> nodeLocalNetworks(TargetStack target) {
         List<String> known = new ArrayList<>();
         target.of(ObjectKind.NETWORK).forEach(network -> known.add(network.text("Name")));
@@ -103,7 +105,8 @@ record CurrentStack(
         return others;
     }
 
-    /// @return an empty list if it does not exist
+    /// Fetches a network, secret or config by name, as a list with one element; empty if the object does not
+    /// exist.
     static List<JsonObject> find(EngineClient engine, ObjectKind kind, String name) throws IOException {
         RequestPath query = RequestPath.of(Verb.INSPECT.of(kind.word()), name);
         try {

@@ -12,12 +12,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// The top-level networks, volumes, secrets and configs of a [ProjectWriter]. Defining one returns its key.
+/// Writes the top-level networks, volumes, secrets and configs for a [ProjectWriter]. Each defining method returns
+/// the definition's key.
 final class DefinitionsWriter {
     private final String stack;
     private final JsonObject root;
 
-    /// For each section, the keys by the names in the swarm.
+    /// The compose keys assigned so far, by section and by name in the swarm.
     private final Map<String, Map<String, String>> keys = new HashMap<>();
 
     DefinitionsWriter(String stack, JsonObject root) {
@@ -49,7 +50,8 @@ final class DefinitionsWriter {
         return define("networks", network.text("Name"), written);
     }
 
-    /// Writes a subnet without the gateway that a swarm chooses anyway: the docker client refuses that key.
+    /// Converts an IPAM subnet to compose keys, omitting a default gateway, because the docker client rejects that
+    /// key.
     private static JsonObject subnet(JsonObject subnet) {
         JsonObject written = ComposeKeyWriter.of(
                 subnet, "Subnet=subnet IPRange=ip_range Gateway=gateway AuxiliaryAddresses=aux_addresses");
@@ -65,7 +67,9 @@ final class DefinitionsWriter {
         return new BigInteger(1, InetAddress.ofLiteral(text.split("/", 2)[0]).getAddress());
     }
 
-    /// @param labels those that all mounts of the volume have
+    /// Defines the volume of a mount, and returns the volume's key.
+    ///
+    /// @param labels the labels that all mounts of the volume have in common
     String defineVolume(JsonObject mount, Map<String, String> labels) {
         JsonObject written =
                 ComposeKeyWriter.of(mount.tree("VolumeOptions.DriverConfig"), "Name=driver Options=driver_opts");
@@ -77,7 +81,7 @@ final class DefinitionsWriter {
         return stack.equals(labels.get(CurrentStack.LABEL));
     }
 
-    /// Without the label that each deployment adds.
+    /// Returns a copy of the labels without the stack label, which each deployment adds.
     Map<String, String> withoutStack(Map<String, String> labels) {
         Map<String, String> rest = new TreeMap<>(labels);
         rest.remove(CurrentStack.LABEL, stack);

@@ -12,15 +12,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Writes the label with a service's dependencies as the key `depends_on`.
+/// Converts the label with a service's dependencies to the compose key `depends_on`.
 final class DependsOnWriter {
     private static final Dependency DEFAULT_DEPENDENCY = new Dependency(Condition.SERVICE_STARTED, Optional.of(true), false);
 
     private DependsOnWriter() {}
 
-    /// Returns a list if no dependency has options, because the docker client reads only that form.
+    /// Returns the `depends_on` value for a service's labels. The value is a list if no dependency has options,
+    /// because the docker client reads only that form.
     ///
-    /// @return empty if the key would deploy something else than the label, as for a service of another stack
+    /// @return empty if there is no such label, or if the key would not reproduce the label, as for a service of
+    ///     another stack
     static Optional<Object> of(Map<String, String> labels, RunningStack stack) {
         String label = labels.get(Label.DEPENDS_ON.key());
         if (label == null) {

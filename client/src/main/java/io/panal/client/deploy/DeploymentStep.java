@@ -2,19 +2,19 @@ package io.panal.client.deploy;
 
 import io.panal.client.json.JsonObject;
 
-/// A single change.
+/// A single create, update or remove operation of a stack deployment.
 sealed interface DeploymentStep {
-    /// Kind and name of the object, such as `service shop_web`.
+    /// Returns the kind and name of the affected object, such as `service shop_web`.
     String subject();
 
-    /// The specification that a service gets; empty for other steps.
+    /// Returns the new spec of a created or updated service; empty for other steps.
     default JsonObject spec() {
         return JsonObject.empty();
     }
 
     /// Creates a network, secret or config.
     ///
-    /// @param previous the version that this one replaces; empty if there is none
+    /// @param previous the version that the new object replaces; empty if there is none
     record CreateObject(ObjectKind kind, JsonObject body, JsonObject previous) implements DeploymentStep {
         @Override
         public String subject() {
@@ -30,6 +30,7 @@ sealed interface DeploymentStep {
         }
     }
 
+    /// Creates a service with this spec.
     record Create(JsonObject spec) implements DeploymentStep {
         @Override
         public String subject() {
@@ -37,9 +38,11 @@ sealed interface DeploymentStep {
         }
     }
 
+    /// Updates an existing service to a new spec.
+    ///
     /// @param service the current service
-    /// @param previous the current specification, canonical
-    /// @param desired the new specification, canonical
+    /// @param previous the current spec, normalized
+    /// @param desired the new spec, normalized
     record Update(JsonObject service, JsonObject spec, JsonObject previous, JsonObject desired)
             implements DeploymentStep {
         @Override
@@ -48,6 +51,7 @@ sealed interface DeploymentStep {
         }
     }
 
+    /// Removes a service that is no longer in the compose file.
     record RemoveService(JsonObject service) implements DeploymentStep {
         @Override
         public String subject() {
@@ -55,7 +59,7 @@ sealed interface DeploymentStep {
         }
     }
 
-    /// Removes a network, secret or config, unless it is still in use.
+    /// Removes a network, secret or config, unless still in use.
     record RemoveObject(ObjectKind kind, JsonObject object) implements DeploymentStep {
         @Override
         public String subject() {

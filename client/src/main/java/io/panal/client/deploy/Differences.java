@@ -12,11 +12,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Differences as lines: `-` for a former value, `+` for a new one.
+/// Formats diffs of service specs and configs as lines: `-` for a previous value, `+` for a new value.
 final class Differences {
     private static final int DIFF_LINES_MAX = 40;
 
-    /// The keys whose texts are names of the swarm's objects.
+    /// The compose keys whose values are never redacted, because the values are names of swarm objects.
     private static final List<String> NEVER_HIDDEN = List.of("image", "ports", "networks", "secrets", "configs");
 
     private final List<String> lines = new ArrayList<>();
@@ -26,9 +26,10 @@ final class Differences {
         this.hidesValues = hidesValues;
     }
 
-    /// Compares two canonical specifications.
+    /// Returns the diff lines between two normalized service specs.
     ///
-    /// @param hidesValues whether to hide all free texts; nothing says which of the previous ones were encrypted
+    /// @param hidesValues whether to redact all free-form strings, because nothing records which previous values
+    ///     were encrypted
     static List<String> ofServices(JsonObject previous, JsonObject desired, boolean hidesValues) {
         var comparison = new Differences(hidesValues);
         comparison.diffObjects("", previous, desired);
@@ -139,7 +140,7 @@ final class Differences {
                 .toList();
     }
 
-    /// Compares two texts without their common beginning and end.
+    /// Returns the removed and added lines of two texts, after dropping the common leading and trailing lines.
     private static List<String> ofTexts(String previous, String desired) {
         List<String> old = previous.lines().toList();
         List<String> fresh = desired.lines().toList();

@@ -3,13 +3,13 @@ package io.panal.client.deploy;
 import io.panal.client.engine.RefusedException;
 import java.io.IOException;
 
-/// Why a request failed.
+/// Classifies a failed request by whether a retry can succeed.
 enum FailureKind {
-    /// No leader or no connection; a later attempt may succeed.
+    /// A transient failure: there is no leader or no connection, so a retry may succeed.
     NOBODY_THERE,
-    /// Another client changed, created or removed the object in the meantime.
+    /// A conflict: another client changed, created or removed the object in the meantime.
     OVERTAKEN,
-    /// A later attempt fails too.
+    /// A permanent rejection: a retry would fail too.
     REFUSED;
 
     private static final int CONFLICT = 409;

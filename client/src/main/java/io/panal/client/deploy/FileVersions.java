@@ -14,28 +14,28 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// The secret or config that contains each file of a stack.
+/// Maps each file of a stack to the secret or config that has the file's current content.
 ///
-/// Secrets and configs are immutable, so a changed file becomes a new object. The first has the plain name that
-/// the docker client also uses; later ones have a hash of the content appended.
+/// Secrets and configs are immutable, so a changed file becomes a new object. The first version has the plain name
+/// that the docker client also uses; later versions have a content hash appended.
 ///
-/// @param versions versions by the name in the compose file
+/// @param versions the versions by kind and by the name in the compose file
 record FileVersions(Map<ObjectKind, Map<String, FileVersion>> versions) {
 
     private static final int NAME_LENGTH_MAX = 64;
     private static final int HASH_DIGITS = 8;
 
-    /// The object for a file.
+    /// The existing or future secret or config that holds a file's current content.
     sealed interface FileVersion {
-        /// Its name in the swarm.
+        /// Returns the name of the secret or config in the swarm.
         String name();
 
-        /// It exists.
+        /// A secret or config that already exists with the desired content.
         record Existing(String name, JsonObject object) implements FileVersion {}
 
-        /// It must be created.
+        /// A secret or config that must be created.
         ///
-        /// @param previous the newest object with other content; empty if there is none
+        /// @param previous the newest version with other content; empty if there is none
         record ToCreate(String name, JsonObject body, JsonObject previous) implements FileVersion {}
     }
 
@@ -64,7 +64,7 @@ record FileVersions(Map<ObjectKind, Map<String, FileVersion>> versions) {
         return versions.getOrDefault(kind, Map.of());
     }
 
-    /// The plain name of an object.
+    /// Returns the name of a secret or config without the version suffix.
     static String baseName(JsonObject object) {
         String file = object.strings("Spec.Labels").getOrDefault(Label.VERSION_OF.key(), "");
         return file.isEmpty() ? object.text("Spec.Name") : file;
@@ -105,7 +105,8 @@ record FileVersions(Map<ObjectKind, Map<String, FileVersion>> versions) {
         return file.text("Data").isEmpty() || SecretContents.isEqual(engine, object, file.text("Data"));
     }
 
-    /// A secret's hash includes the swarm's id, so that its name alone does not let anybody guess the content.
+    /// Returns the content hash for a version's name. A secret's hash is salted with the swarm's ID, so that the
+    /// name alone cannot confirm a guessed content.
     private static String hash(String swarm, JsonObject file) {
         String all = String.join("\n", swarm, Json.plain(file.at("Templating")), file.text("Name"), file.text("Data"));
         return Hashes.hex(all).substring(0, HASH_DIGITS);

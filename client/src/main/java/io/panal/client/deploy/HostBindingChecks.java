@@ -9,7 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/// Finds updates that part a service from its node or its daemon, as a file from before a migration does.
+/// Finds service updates that would separate a service from the right node or daemon socket, as a compose file
+/// from before a migration does.
 record HostBindingChecks(List<String> warnings, List<String> refusals) {
     private static final String NODE_ID_CONSTRAINT = "node\\.id[=!]=[a-z0-9]{25}";
 
@@ -25,7 +26,8 @@ record HostBindingChecks(List<String> warnings, List<String> refusals) {
         return ties;
     }
 
-    /// Unlike a name or a label, an unknown id will never belong to a node.
+    /// Rejects an update that changes a `node.id` constraint to an unknown ID. Unlike a hostname or a label, an
+    /// unknown ID will never match a node.
     private void checkNodeIds(ParallelRequests requests, DeploymentStep.Update update) throws IOException {
         List<String> previous = constraints(update.previous(), NODE_ID_CONSTRAINT);
         List<String> added = new ArrayList<>(constraints(update.desired(), NODE_ID_CONSTRAINT));

@@ -12,46 +12,52 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Pins images to their current digests.
+/// Pins the images of a stack's services to the current digests.
 ///
-/// @param resolution which digests to request
-/// @param configuration directory with the docker client's logins
-/// @param sendsLogins whether the nodes get the logins
-/// @param built the stack's own images by name, for which no registry is asked; empty for one that is not built yet
+/// @param resolution the policy for querying registries
+/// @param configuration the directory with the docker client's credentials
+/// @param sendsLogins whether the nodes receive the credentials
+/// @param built the stack's own images by name, for which no registry is queried; the value is empty if not built
+///     yet
 public record ImagePinning(
         Resolution resolution, Path configuration, boolean sendsLogins, Map<String, Optional<RegistryImage>> built) {
     public ImagePinning {
         built = Map.copyOf(built);
     }
 
+    /// Creates the pinning settings for a stack that builds no images.
     public ImagePinning(Resolution resolution, Path configuration, boolean sendsLogins) {
         this(resolution, configuration, sendsLogins, Map.of());
     }
 
+    /// Returns pinning settings that neither read nor send registry credentials.
     public static ImagePinning withoutLogins(Resolution resolution) {
         // Nothing reads the directory.
         return new ImagePinning(resolution, Path.of("/nonexistent"), false);
     }
 
+    /// Returns a copy that uses these locally built images instead of querying a registry.
     public ImagePinning withBuilt(Map<String, Optional<RegistryImage>> images) {
         return new ImagePinning(resolution, configuration, sendsLogins, images);
     }
 
-    /// The values of `--resolve-image`.
+    /// The policy of `--resolve-image`: query the registry for a digest always, only for changed images, or never.
     public enum Resolution {
         ALWAYS,
         CHANGED,
         NEVER
     }
 
-    /// @param specs all services with their pinned images
+    /// The service specs with pinned images, and the warnings about images that could not be resolved.
     record Pinned(List<JsonObject> specs, List<String> warnings) {}
 
-    /// The header with a service's registry credentials, or empty.
+    /// Returns the `X-Registry-Auth` header for a service's image, or an empty string if no credentials are sent.
     String header(JsonObject spec) throws IOException {
         return sendsLogins ? RegistryLogin.header(configuration, image(spec)) : "";
     }
 
+    /// Returns copies of the specs with image digests, querying registries in parallel. An unresolved image keeps
+    /// the running service's digest.
     Pinned pin(ParallelRequests requests, List<JsonObject> services, Map<String, JsonObject> currentServices) throws IOException {
         List<String> imagesToResolve = services.stream()
                 .filter(spec -> needsResolution(spec, currentServices) && !built.containsKey(image(spec)))
@@ -105,7 +111,7 @@ public record ImagePinning(
         return spec.make("TaskTemplate.ContainerSpec");
     }
 
-    /// Whether the service uses this image already, with any digest, or as the copy that came from Docker.
+    /// Returns whether the service already uses this image, with any digest, or as the copy migrated from Docker.
     private static boolean isRunning(String image, JsonObject spec, Map<String, JsonObject> currentServices) {
         JsonObject service = currentServices.getOrDefault(spec.text("Name"), JsonObject.empty());
         String deployed = service.text("Spec.TaskTemplate.ContainerSpec.Image");
@@ -120,7 +126,8 @@ public record ImagePinning(
                         || ImageNames.withoutDigest(deployed).equals(image));
     }
 
-    /// The registry could only add platforms to a digest that runs already, and that would replace the tasks.
+    /// Returns whether the service already runs this exact digest without a platform list. The registry's result
+    /// could then only add platforms, which would replace the tasks.
     private static boolean runsWithoutPlatforms(String image, JsonObject spec, Map<String, JsonObject> currentServices) {
         return ImageNames.hasDigest(image)
                 && isRunning(image, spec, currentServices)

@@ -8,13 +8,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// The secrets that labels name: the repositories of a service's volumes, and those of its routes.
+/// Finds and updates the secrets that a service names in labels: for the backup repositories of volumes, and for
+/// routes.
 final class LabelledSecrets {
     private LabelledSecrets() {}
 
-    /// One label among others.
+    /// A label whose value names a secret, and the label map that contains the label.
     private record Reference(JsonObject labels, String label) {
-        /// The meanings, in the order in which managers try them.
+        /// Returns the secret names that the label may refer to, in the managers' lookup order: first with the
+        /// stack's prefix, then without.
         List<String> candidateNames() {
             String name = String.valueOf(labels.map().get(label)).strip();
             Object stack = labels.map().get(CurrentStack.LABEL);
@@ -22,9 +24,9 @@ final class LabelledSecrets {
         }
     }
 
-    /// Makes the labels name the present versions.
+    /// Rewrites a spec's labels to name the current version of each secret.
     ///
-    /// @param secrets the secrets of the stack, by their plain names
+    /// @param secrets the stack's secrets, by unversioned name
     static void resolveVersions(JsonObject spec, Map<String, FileVersion> secrets) {
         for (Reference reference : references(spec)) {
             String plain = reference.candidateNames().stream()
@@ -38,7 +40,7 @@ final class LabelledSecrets {
         }
     }
 
-    /// The names that such secrets may have.
+    /// Returns all secret names that a spec's labels may refer to.
     static List<String> names(JsonObject spec) {
         return references(spec).stream()
                 .flatMap(reference -> reference.candidateNames().stream())

@@ -3,13 +3,13 @@ package io.panal.client.deploy;
 import io.panal.client.json.JsonObject;
 import java.util.List;
 
-/// Objects of a stack other than services.
+/// The kinds of objects in a stack other than services, with the Engine API's field names for each.
 public enum ObjectKind {
     NETWORK("network", 0),
     SECRET("secret", 512_000),
     CONFIG("config", 1_024_000);
 
-    /// Kinds with immutable content.
+    /// The kinds that hold immutable file content: secrets and configs.
     static final List<ObjectKind> FILES = List.of(SECRET, CONFIG);
 
     private final String word;
@@ -20,21 +20,22 @@ public enum ObjectKind {
         this.limitBytes = limitBytes;
     }
 
+    /// Returns the kind's name in messages and commands, such as `secret`.
     String word() {
         return word;
     }
 
-    /// The content must be smaller.
+    /// Returns the exclusive size limit for the content of a secret or config.
     int limitBytes() {
         return limitBytes;
     }
 
-    /// The list of references in a container's specification.
+    /// Returns the container spec's field that lists references of this kind: `Secrets` or `Configs`.
     String referencesField() {
         return this == SECRET ? "Secrets" : "Configs";
     }
 
-    /// The member of a reference that contains the name.
+    /// Returns the field of a reference that holds the name: `SecretName` or `ConfigName`.
     String nameField() {
         return this == SECRET ? "SecretName" : "ConfigName";
     }
@@ -43,7 +44,7 @@ public enum ObjectKind {
         return this == SECRET ? "SecretID" : "ConfigID";
     }
 
-    /// The name of an object from the API.
+    /// Returns the name of an object of this kind from the Engine API's JSON.
     String nameOf(JsonObject object) {
         return this == NETWORK ? object.text("Name") : object.text("Spec.Name");
     }

@@ -22,13 +22,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Finds what the swarm would refuse, before anything is changed.
+/// Finds the parts of a deployment that the swarm would reject, before anything is changed.
 final class PreflightChecks {
     private static final String VXLAN_IDS_OPTION = "com.docker.network.driver.overlay.vxlanid_list";
 
     private PreflightChecks() {}
 
-    /// @return a sentence for each problem
+    /// Checks file sizes, immutable network settings, service modes and node pins, and returns one message per
+    /// problem.
     static List<String> check(CurrentStack present, TargetStack target) {
         List<String> refusals = new ArrayList<>();
         for (ObjectKind kind : ObjectKind.FILES) {
@@ -50,7 +51,12 @@ final class PreflightChecks {
         return refusals;
     }
 
-    /// A deployment from another node would start the service there, without the data that it has written.
+    /// Rejects a deployment that would move a service away from the node that holds the service's bind-mounted
+    /// data.
+    ///
+    /// Deploying from another node would start the service on that node, without the data written so far.
+    ///
+    /// @param refusals the list to which error messages are added
     private static void checkNodePin(StackPlan.Pin pin, CurrentStack present, TargetStack target, List<String> refusals) {
         List<String> desired = target.services().stream()
                 .filter(spec -> spec.text("Name").equals(pin.service()))
@@ -74,9 +80,9 @@ final class PreflightChecks {
         }
     }
 
-    /// Finds the services that need rights on their hosts which the swarm does not allow.
+    /// Finds the services that need host privileges that the swarm does not allow.
     ///
-    /// @return a line for each, and one command that allows all; empty if nothing is missing
+    /// @return one line per service, followed by the command that allows all; empty if nothing is missing
     static List<String> checkHostRights(ParallelRequests requests, List<DeploymentStep> services) throws IOException {
         Map<String, Set<String>> needed = new TreeMap<>();
         for (DeploymentStep step : services) {
@@ -106,9 +112,9 @@ final class PreflightChecks {
         return refusals;
     }
 
-    /// Asks what the swarm would deny to a user who is no administrator.
+    /// Asks the daemon which service changes would be denied to the current non-admin user.
     ///
-    /// @return a line for each service
+    /// @return one line per denied service
     static List<String> checkUserRights(ParallelRequests requests, Changes changes) throws IOException {
         ParallelRequests.EngineCall<Boolean> isUser = engine -> {
             try {
@@ -132,6 +138,8 @@ final class PreflightChecks {
                 .toList();
     }
 
+    /// Validates a service spec on the daemon, omitting objects that do not exist yet. Returns the message of a
+    /// 403, or else an empty string.
     private static String fetchDenial(EngineClient engine, DeploymentStep step, List<String> pendingObjects) throws IOException {
         JsonObject spec = step.spec().copy();
         JsonObject task = spec.tree("TaskTemplate");
@@ -159,9 +167,10 @@ final class PreflightChecks {
         }
     }
 
-    /// Finds the ports that services outside the stack already publish. Within the stack, ports may change hands.
+    /// Finds the requested ports that services outside the stack already publish. Within the stack, ports may move
+    /// between services.
     ///
-    /// @return a line for each
+    /// @return one line per conflict
     static List<String> checkPorts(ParallelRequests requests, CurrentStack present, List<DeploymentStep> services)
             throws IOException {
         if (services.stream().noneMatch(step -> step.spec().has("EndpointSpec.Ports"))) {
@@ -194,7 +203,7 @@ final class PreflightChecks {
                 .toList();
     }
 
-    /// Harmless differences that cannot be applied.
+    /// Returns warnings about harmless differences that a deployment cannot apply, such as changed network labels.
     static List<String> findWarnings(CurrentStack present, TargetStack target) {
         List<String> remarks = new ArrayList<>();
         for (JsonObject network : target.of(ObjectKind.NETWORK)) {
@@ -219,7 +228,7 @@ final class PreflightChecks {
         return remarks;
     }
 
-    /// The external objects that the swarm lacks, each with its place in the file.
+    /// Returns a problem, with the position in the file, for each external object that the swarm lacks.
     static List<Problem> findMissingExternals(CurrentStack present, TargetStack target) {
         return target.outside().stream()
                 .filter(other -> !present.outside(other.kind()).containsKey(other.name()))
@@ -248,7 +257,7 @@ final class PreflightChecks {
         }
     }
 
-    /// Networks are immutable.
+    /// Rejects each setting that differs from the existing network, because networks are immutable.
     private static void checkNetwork(JsonObject desired, JsonObject existing, List<String> refusals) {
         Map<String, String> differences = new HashMap<>();
         for (String member : List.of("Internal", "Attachable", "EnableIPv6")) {
@@ -266,7 +275,8 @@ final class PreflightChecks {
                         .formatted(desired.text("Name"), member, words)));
     }
 
-    /// What the file leaves open is the swarm's choice.
+    /// Records the first IPAM field that differs from the existing network. Fields that the file omits are chosen
+    /// by the swarm, and are ignored.
     private static void compareSubnet(JsonObject desired, JsonObject network, Map<String, String> differences) {
         for (String member : List.of("Subnet", "IPRange", "Gateway")) {
             List<String> actual = network.trees("IPAM.Config").stream()
@@ -279,7 +289,7 @@ final class PreflightChecks {
         }
     }
 
-    /// Without the VXLAN ids, which each swarm chooses for itself.
+    /// Returns a network's driver options without the VXLAN IDs, which each swarm allocates independently.
     static Map<String, String> options(JsonObject network) {
         Map<String, String> options = new TreeMap<>(network.strings("Options"));
         options.remove(VXLAN_IDS_OPTION);

@@ -10,7 +10,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
-/// Describes what a deployment would change.
+/// Formats the changes that a deployment would make, for `stack diff` and `--dry-run`.
 final class Preview {
     private static final String CONSTRAINTS = "TaskTemplate.Placement.Constraints";
 
@@ -21,10 +21,10 @@ final class Preview {
         this.hidesValues = hidesValues;
     }
 
-    /// Lists each object to create (`+`), change (`~`) or remove (`-`), followed by its differences.
+    /// Lists each object to create (`+`), change (`~`) or remove (`-`), followed by the differences.
     ///
-    /// @param volumes a sentence for each volume of a changed service
-    /// @return empty if nothing would change
+    /// @param volumes one sentence per volume of a changed service
+    /// @return an empty string if nothing would change
     static String of(Changes changes, Set<String> volumes, boolean hidesValues) {
         var preview = new Preview(hidesValues);
         changes.steps().forEach(preview::appendStep);
@@ -93,7 +93,7 @@ final class Preview {
         return Settings.ofService(spec.strings("Labels")).extensions();
     }
 
-    /// Whether the update replaces running tasks. Placement and further ingress ports do not.
+    /// Returns whether the update replaces running tasks. Placement changes and additional ingress ports do not.
     private static boolean replacesTasks(DeploymentStep.Update update) {
         return !Objects.equals(templateWithoutPlacement(update.previous()), templateWithoutPlacement(update.desired()))
                 || !extensions(update.previous())

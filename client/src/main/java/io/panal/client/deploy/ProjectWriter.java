@@ -18,13 +18,14 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Writes services' specifications back as a compose project. Secrets and configs are external in it.
+/// Converts the specs of running services back to a compose project, in which secrets and configs are external.
 final class ProjectWriter {
     private static final String CONTAINER = "TaskTemplate.ContainerSpec.";
     private static final String VOLUME_LABELS = "VolumeOptions.Labels";
     private static final String TMPFS_OPTIONS = "TmpfsOptions.Options";
 
-    /// Members that need no other form; `*` stands for the container's specification.
+    /// Maps the spec fields that need no restructuring to compose keys. `*` abbreviates the path of the container
+    /// spec.
     private static final String KEYS = """
             *Command=entrypoint *Args=command *Env=environment *Hostname=hostname *Dir=working_dir *User=user
             *Groups=group_add *Init=init *StopSignal=stop_signal *StopGracePeriod=stop_grace_period *TTY=tty
@@ -65,7 +66,9 @@ final class ProjectWriter {
         this.definitions = new DefinitionsWriter(stack.name(), root);
     }
 
-    /// @param networks the swarm's networks, by id and by name
+    /// Returns the compose project for a running stack.
+    ///
+    /// @param networks the swarm's networks, by ID and by name
     static JsonObject of(RunningStack stack, Map<String, JsonObject> networks, boolean hasDigests) {
         var project = new ProjectWriter(stack, networks, hasDigests);
         stack.services().forEach(service -> project.addService(ChosenPorts.specWithAssignedPorts(service)));
@@ -196,7 +199,7 @@ final class ProjectWriter {
         return written.map();
     }
 
-    /// The labels that all mounts of the same volume have.
+    /// Returns the labels that all mounts of this mount's volume have in common.
     private Map<String, String> commonLabels(JsonObject mount) {
         Map<String, String> common = new TreeMap<>(mount.strings(VOLUME_LABELS));
         for (JsonObject service : stack.services()) {
@@ -209,7 +212,7 @@ final class ProjectWriter {
         return common;
     }
 
-    /// Only the key `tmpfs` takes options such as `exec`.
+    /// Formats a mount as `target:options` for the key `tmpfs`, the only key that accepts options such as `exec`.
     private static Object toComposeTmpfs(JsonObject mount) {
         List<String> options = new ArrayList<>(matchingKeywords(mount, "ReadOnly=true=ro"));
         if (mount.at("TmpfsOptions.SizeBytes") instanceof Long size) {
@@ -258,9 +261,9 @@ final class ProjectWriter {
         }
     }
 
-    /// The words of the members that have a certain value.
+    /// Returns the keyword of each table row whose field has the row's value.
     ///
-    /// @param table triples such as `ReadOnly=true=ro`
+    /// @param table the `field=value=keyword` triples, such as `ReadOnly=true=ro`
     private static List<String> matchingKeywords(JsonObject from, String table) {
         return Stream.of(table.split("\\s+"))
                 .map(row -> row.split("=", 3))

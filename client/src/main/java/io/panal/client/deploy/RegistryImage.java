@@ -11,14 +11,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// An image's current digest and platforms in its registry; a service is pinned to them.
+/// An image's current digest and platforms in the registry, to which a service is pinned.
 ///
-/// @param digest empty when the registry names none
+/// @param digest the manifest digest; empty if the registry reports none
 public record RegistryImage(String digest, List<JsonObject> platforms) {
-    /// Asks the daemon, which asks the image's registry.
+    /// Looks up an image in the registry, through the daemon.
     ///
-    /// @param headers credentials of the registry, or empty
-    /// @return empty when it cannot be found there
+    /// @param headers the registry credentials, or an empty string
+    /// @return empty if the image cannot be found
     public static Optional<RegistryImage> resolve(EngineClient engine, String image, String headers) throws IOException {
         try {
             JsonObject found = engine.get(RequestPath.of(Operation.REGISTRY_INSPECT, image), headers);
@@ -28,7 +28,7 @@ public record RegistryImage(String digest, List<JsonObject> platforms) {
         }
     }
 
-    /// Puts both into a task's specification.
+    /// Writes the image with this digest, and the supported platforms, into a task template.
     public void pin(JsonObject task, String image) {
         String pinned = digest.isEmpty() || ImageNames.hasDigest(image) ? image : image + "@" + digest;
         task.make("ContainerSpec").put("Image", pinned);
@@ -50,12 +50,13 @@ public record RegistryImage(String digest, List<JsonObject> platforms) {
         }
     }
 
-    /// The reference with a tag or digest, as the registry is asked for it.
+    /// Returns the reference to look up in the registry, adding the default tag if there is neither tag nor
+    /// digest.
     public static String normalizeReference(String image) {
         return ImageNames.hasDigest(image) ? image : ImageNames.withDefaultTag(ImageNames.displayName(image));
     }
 
-    /// What a user should know of an image that cannot be found.
+    /// Returns docker's warning that an image's digest could not be resolved, so nodes may run different versions.
     public static String unresolvedWarning(String image) {
         return "image " + image + " could not be accessed on a registry to record\nits digest. Each node will access "
                 + image + " independently,\npossibly leading to different nodes running different\n"

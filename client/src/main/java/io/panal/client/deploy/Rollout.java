@@ -23,7 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// Waits until all tasks of a stack run, and watches changed services for their monitoring period.
+/// Waits until all tasks of a stack run, and watches each changed service for the service's monitoring period.
 public final class Rollout {
     private static final Duration DEFAULT_MONITOR_PERIOD = Duration.ofSeconds(5);
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(60);
@@ -40,12 +40,12 @@ public final class Rollout {
     private final ProgressDisplay display;
     private final Map<String, String> displayedLines = new HashMap<>();
     private final Map<String, Duration> convergedSince = new HashMap<>();
-    /// The canonical specifications of changed services when they were first seen.
+    /// The normalized spec of each changed service at the first poll, to detect changes by other clients.
     private final Map<String, JsonObject> deployed = new TreeMap<>();
 
     private Duration lastResponseAt;
 
-    /// A service has failed when so many tasks of one of its slots have.
+    /// The number of failed tasks in one slot at which a service counts as failed.
     private int slotFailuresMax = Integer.MAX_VALUE;
 
     private Rollout(ClientSession session, String stack, Set<String> changed, Duration timeout, ProgressDisplay display)
@@ -59,7 +59,9 @@ public final class Rollout {
         this.display = display;
     }
 
-    /// @param changed names of the services that this deployment created or updated
+    /// Shows progress and blocks until all services of a stack are stable.
+    ///
+    /// @param changed the names of the services that this deployment created or updated
     /// @param timeout the longest time to wait
     /// @throws CommandFailure with the reason of each task that does not run
     public static void await(ClientSession session, String stack, Set<String> changed, Duration timeout, boolean quiet)
@@ -69,8 +71,8 @@ public final class Rollout {
         ProgressPoller.pollUntil(session, rollout::poll, INTERRUPTED_EXIT_CODE, rollout::onInterrupt);
     }
 
-    /// Like [#await], inside a server: it looks less often, and a crash loop ends the waiting, since nobody can
-    /// press Ctrl-C.
+    /// Waits like [#await], for use inside a server. Polls only once a second, and gives up on a crash loop,
+    /// because no user can press Ctrl-C.
     public static void follow(ClientSession session, String stack, Set<String> changed, Duration timeout)
             throws CommandFailure, IOException, InterruptedException {
         var rollout = new Rollout(session, stack, changed, timeout, new ProgressDisplay(session.out(), false, false));
@@ -86,7 +88,7 @@ public final class Rollout {
                 "The deployment continues in the background. Use `panal stack ps " + stack + "` to check progress.");
     }
 
-    /// All services by name, with their progress.
+    /// The services of a stack and the progress of each, by name, from one poll.
     private record StackProgress(Map<String, JsonObject> services, Map<String, ProgressState> progress) {
         long runningTasks() {
             return progress.values().stream().mapToLong(ProgressState::running).sum();
@@ -96,7 +98,7 @@ public final class Rollout {
             return progress.values().stream().mapToLong(ProgressState::desired).sum();
         }
 
-        /// Whether the service has failed for good, or waits for one that has.
+        /// Returns whether the service has failed permanently, or waits for a dependency that has.
         boolean hasFailed(String name) {
             Set<String> visited = new HashSet<>();
             for (String at = name; progress.containsKey(at) && visited.add(at); ) {
@@ -110,6 +112,8 @@ public final class Rollout {
         }
     }
 
+    /// Fetches and displays the stack's progress, and returns whether the rollout has succeeded. Throws on failure
+    /// or timeout.
     private boolean poll() throws CommandFailure, IOException {
         StackProgress snapshot;
         try {
@@ -148,7 +152,8 @@ public final class Rollout {
         return false;
     }
 
-    /// Tasks that somebody else has asked for in the meantime say nothing about this deployment.
+    /// Fails if another client has removed a changed service or replaced the task template. The tasks would then
+    /// prove nothing about this deployment.
     private void failIfChangedByOthers(Map<String, JsonObject> services) throws CommandFailure {
         for (String name : changed) {
             JsonObject service = services.get(name);
@@ -204,7 +209,8 @@ public final class Rollout {
         return new StackProgress(services, standings);
     }
 
-    /// A global service also wants no task before its first one exists, and after all have completed.
+    /// Returns whether the daemon lists a problem for the service. Zero desired tasks alone is no error: a global
+    /// service also has none before the first task exists, and after all have completed.
     private boolean hasProblem(JsonObject service) throws IOException {
         return ProblemList.read(engine, false).stream()
                 .flatMap(list -> list.problems().stream())
@@ -212,7 +218,8 @@ public final class Rollout {
                         && problem.text("Object.ID").equals(service.text("ID")));
     }
 
-    /// A service that was rolled back runs, but not as the file describes it.
+    /// Computes a service's progress, treating a crash loop or a rollback as a failure. A rolled-back service
+    /// runs, but not with the file's spec.
     private ProgressState progressOf(JsonObject service, List<JsonObject> tasks, Set<String> active) {
         ProgressState state = ProgressState.of(service, tasks, active);
         if (state.failure().isEmpty()
@@ -240,7 +247,8 @@ public final class Rollout {
                 >= slotFailuresMax;
     }
 
-    /// Whether all its tasks run; for a changed service also whether they did for its monitoring period.
+    /// Returns whether all tasks of a service run, and for a changed service, have run for the whole monitoring
+    /// period.
     private boolean isStable(JsonObject service, ProgressState state) {
         String name = service.text("Spec.Name");
         if (!state.isDone()) {
@@ -287,7 +295,8 @@ public final class Rollout {
         showIfChanged(name, text, matters && (displayedLines.containsKey(name) || displayedLines.size() < PROGRESS_LINES_MAX));
     }
 
-    /// A line of a terminal is redrawn, so it must not wrap. Elsewhere the end of an error may say what to do.
+    /// Truncates an error on a terminal, where a redrawn line must not wrap. Other output keeps the whole error,
+    /// whose end may contain the remedy.
     private String truncateForTerminal(String error) {
         return session.isTerminal() ? Text.truncate(error, ERROR_LENGTH_MAX) : error;
     }

@@ -16,13 +16,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Lets services of one deployment exchange the names of their routes.
+/// Lets the services of one deployment swap route names.
 ///
-/// A name never has two owners, so each of these services first moves to a name that nobody asks for.
+/// A route name never has two owners, so each of these services first moves to an unused temporary name.
 final class RouteExchange {
     private RouteExchange() {}
 
-    /// The updates that hold a name which another of the steps wants; none if two steps want the same name.
+    /// Returns the updates of services that must release a route name that another step claims. Returns none if
+    /// two steps claim the same name.
     static List<DeploymentStep.Update> findHolders(List<DeploymentStep> steps) {
         Set<String> desired = new HashSet<>();
         if (!steps.stream().flatMap(step -> routeKeys(step.spec()).stream()).allMatch(desired::add)) {
@@ -49,15 +50,15 @@ final class RouteExchange {
         return Settings.ofService(spec.strings("Labels")).routeClaim().routes();
     }
 
-    /// Gives each service its new routes, and changes nothing else. Its real update follows, so that a rollback
-    /// returns to the former tasks under the new names.
+    /// Gives each service the new routes, and changes nothing else. The real update follows separately, so that a
+    /// rollback returns to the previous tasks under the new names.
     ///
-    /// @return the same steps for the changed services
+    /// @return the same steps, based on the services' new versions
     static List<DeploymentStep.Update> exchange(
             List<DeploymentStep.Update> holders, EngineClient engine, String deployment) throws IOException {
         List<DeploymentStep.Update> released = new ArrayList<>();
         for (DeploymentStep.Update update : holders) {
-            // With some route, it keeps its tasks, its guards and its scaling.
+            // A placeholder route lets the service keep the running tasks, the guards and the scaling.
             int port = routes(update.service().tree("Spec")).getFirst().port();
             Map<String, String> labels = new TreeMap<>(update.service().strings("Spec.Labels"));
             labels.put(
@@ -79,7 +80,8 @@ final class RouteExchange {
         return renamed;
     }
 
-    /// A name must come together with its guards, and scaling may need a route.
+    /// Returns whether a label must change together with the route names: a name needs the matching guards, and
+    /// scaling may need a route.
     private static boolean movesWithRoutes(String label) {
         return label.startsWith(Label.HTTPS.key()) || label.startsWith(ScalePolicy.PREFIX);
     }

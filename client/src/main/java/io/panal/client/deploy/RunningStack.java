@@ -19,11 +19,13 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// What the swarm has of a stack, for a client that has no file of it.
+/// A stack as read from the swarm, for a client that has no compose file.
 ///
-/// @param services sorted by name, and then the adopted ones
+/// @param services the services sorted by name, followed by adopted services
 /// @param secrets the secrets of the stack
+/// @param file the compose file that the dashboard stored, if any
 public record RunningStack(String name, List<JsonObject> services, List<JsonObject> secrets, Optional<StoredComposeFile> file) {
+    /// Fetches the services, secrets and stored compose file of a stack. All are empty for an unknown stack.
     public static RunningStack read(EngineClient engine, String name) throws IOException {
         return new RunningStack(
                 name,
@@ -34,7 +36,8 @@ public record RunningStack(String name, List<JsonObject> services, List<JsonObje
                 StoredComposeFile.read(engine, name));
     }
 
-    /// Changes with the kept file and with each service's specification; empty if there is no such stack.
+    /// Returns a hash that changes with the stored compose file and with each service's spec; an empty string if
+    /// the stack does not exist.
     public String revision() {
         String all = file.map(kept -> kept.number() + kept.createdAt()).orElse("")
                 + services.stream()
@@ -44,7 +47,7 @@ public record RunningStack(String name, List<JsonObject> services, List<JsonObje
         return all.isEmpty() ? "" : Hashes.hex(all);
     }
 
-    /// The name of the secret's version that a service uses, or else of its newest.
+    /// Returns the name of the secret's version that a service uses, or else of the newest version.
     public Optional<String> versionOfSecret(String plainName) {
         List<String> used = services.stream()
                 .flatMap(service -> service.trees("Spec.TaskTemplate.ContainerSpec.Secrets").stream())
@@ -57,14 +60,18 @@ public record RunningStack(String name, List<JsonObject> services, List<JsonObje
                 .map(secret -> secret.text("Spec.Name"));
     }
 
-    /// A compose project for the services as they run. What it cannot say shows as a difference.
+    /// Exports the running services as a compose project. Settings that compose cannot express appear in
+    /// [#differences].
     ///
-    /// @param hasDigests false for a file that is to be edited, in which a digest would override a new tag
+    /// @param hasDigests whether to keep image digests; false for a file to be edited, in which a digest would
+    ///     override a new tag
     public JsonObject project(EngineClient engine, boolean hasDigests) throws IOException {
         return ProjectWriter.of(this, fetchNetworks(engine, services), hasDigests);
     }
 
-    /// This stack as if it had deployed a service that is in no stack.
+    /// Returns a copy of this stack that also contains a standalone service, as if deployed by the stack.
+    ///
+    /// @throws CommandFailure if the stack already has a service of that name
     public RunningStack withAdoptedService(JsonObject service, EngineClient engine) throws CommandFailure, IOException {
         JsonObject adopted = Adoption.adoptInto(name, service, names(fetchNetworks(engine, List.of(service))));
         if (services.stream().anyMatch(other -> other.text("Spec.Name").equals(adopted.text("Spec.Name")))) {
@@ -75,7 +82,8 @@ public record RunningStack(String name, List<JsonObject> services, List<JsonObje
                 name, Stream.concat(services.stream(), Stream.of(adopted)).toList(), secrets, file);
     }
 
-    /// The lines of `stack diff` about these services and their networks. No registry is asked.
+    /// Returns the `stack diff` lines between a target and these services and networks, without querying any
+    /// registry.
     public List<String> differences(ParallelRequests requests, TargetStack target) throws IOException {
         CurrentStack read = CurrentStack.read(requests, target);
         Map<String, JsonObject> named = new TreeMap<>();
@@ -101,8 +109,8 @@ public record RunningStack(String name, List<JsonObject> services, List<JsonObje
         return name + "_default";
     }
 
-    /// The networks of some services, by id and by name. Docker lists `host` and `bridge` under other ids than
-    /// services have, so each is asked for.
+    /// Fetches the networks that the services use, keyed by both ID and name. Each network is inspected
+    /// separately, because Docker lists `host` and `bridge` under other IDs than the services have.
     private static Map<String, JsonObject> fetchNetworks(EngineClient engine, List<JsonObject> services) throws IOException {
         List<String> targets = services.stream()
                 .flatMap(service ->

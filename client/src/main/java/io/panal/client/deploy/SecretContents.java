@@ -7,14 +7,16 @@ import io.panal.client.json.JsonObject;
 import io.panal.core.access.Operation;
 import java.io.IOException;
 
-/// Compares the content of a stored secret.
+/// Compares data with the content of a stored secret, which the API never reveals.
 public final class SecretContents {
     private SecretContents() {}
 
-    /// The API never returns a secret's content, but it refuses an update that would change it. The outdated
-    /// version number makes sure that nothing is updated.
+    /// Returns whether a stored secret has this content.
     ///
-    /// @param data in Base64
+    /// The API never returns a secret's content, but rejects an update that would change the content. An outdated
+    /// version number ensures that the probe updates nothing.
+    ///
+    /// @param data the expected content, in Base64
     public static boolean isEqual(EngineClient engine, JsonObject secret, String data) throws IOException {
         RequestPath query = RequestPath.of(Operation.SECRET_UPDATE, secret.text("ID"))
                 .with("version", Math.max(0, secret.number("Version.Index") - 1));

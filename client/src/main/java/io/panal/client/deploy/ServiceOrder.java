@@ -10,13 +10,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// The services that remain to be created or updated, each after those on which it depends.
+/// Tracks the services that remain to be created or updated, and releases each after the service's dependencies.
 ///
-/// The leader checks `depends_on` against the specifications that it has. If it got the application first, the
-/// former migration would count as completed.
+/// The leader checks `depends_on` against the stored specs. If the application were updated before the migration
+/// job, the previous migration would count as completed.
 final class ServiceOrder {
     private final Map<String, PendingStep> pending = new LinkedHashMap<>();
 
+    /// A service step that has not succeeded yet, with the names in the service's `depends_on`.
     private record PendingStep(DeploymentStep step, Set<String> dependencies) {}
 
     ServiceOrder(List<DeploymentStep> steps) {
@@ -32,7 +33,8 @@ final class ServiceOrder {
         return pending.isEmpty();
     }
 
-    /// The steps that wait for no other. In a circle these are all, so that the swarm refuses it.
+    /// Returns the steps without pending dependencies. For a dependency cycle, returns all steps, so that the
+    /// swarm rejects the cycle.
     List<DeploymentStep> next() {
         List<DeploymentStep> ready = pending.values().stream()
                 .filter(one -> one.dependencies().stream().noneMatch(pending::containsKey))
@@ -49,7 +51,7 @@ final class ServiceOrder {
         pending.computeIfPresent(step.spec().text("Name"), (_, previous) -> new PendingStep(step, previous.dependencies()));
     }
 
-    /// The steps of services that still have the ports for which others were refused.
+    /// Returns the pending steps of the services that still hold a port for which another step was rejected.
     List<DeploymentStep> portHolders(List<StepOutcome> outcomes) {
         List<String> holders = outcomes.stream()
                 .flatMap(outcome -> outcome.failure().stream())
@@ -62,9 +64,7 @@ final class ServiceOrder {
                 .toList();
     }
 
-    /// Removes the steps that succeeded.
-    ///
-    /// @return whether there was one
+    /// Removes the steps that succeeded, and returns whether any step was removed.
     boolean advance(List<StepOutcome> outcomes) {
         int before = pending.size();
         for (StepOutcome outcome : outcomes) {

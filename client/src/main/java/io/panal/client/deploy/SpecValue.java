@@ -8,9 +8,10 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// One value in a service's specification.
+/// One leaf value of a service spec, for comparing specs as sets.
 ///
-/// @param path the service's name and the members above the value; a variable's path ends with its name
+/// @param path the service's name followed by the field path; for an environment variable, the path ends with the
+///     variable's name
 public record SpecValue(String path, String text) {
     /// Returns all values of some specifications, with images in one spelling and without digests.
     public static Set<SpecValue> allOf(List<JsonObject> specs) {

@@ -10,13 +10,15 @@ import java.util.Set;
 
 /// The current stack and the changes that a deployment would make.
 ///
-/// @param refusals reasons why the swarm would refuse them
-/// @param warnings messages for the user
-/// @param volumes where the volumes of changed services are
+/// @param refusals the reasons why the swarm would reject the changes
+/// @param warnings the messages for the user
+/// @param volumes the sentences that state where the volumes of changed services are
 record StackChanges(
         CurrentStack present, Changes changes, List<String> refusals, List<String> warnings, Set<String> volumes) {
     private static final Changes NONE = new Changes(List.of(), List.of(), List.of(), List.of(), List.of(), List.of());
 
+    /// Reads the current stack, computes the changes and runs all preflight checks, without modifying the swarm.
+    ///
     /// @param prune whether to remove objects that are no longer in the file
     static StackChanges of(ParallelRequests requests, TargetStack target, ImagePinning pinning, boolean prune)
             throws IOException {
@@ -43,7 +45,8 @@ record StackChanges(
         return new StackChanges(present, changes, ofServices, warnings, volumes.facts());
     }
 
-    /// Fills in the secrets and configs, and keeps the counter of `service update --force`.
+    /// Fills a spec's secret and config references with the current names and IDs, and preserves the counter of
+    /// `service update --force`.
     static void resolveReferences(JsonObject spec, CurrentStack present, FileVersions versions) {
         JsonObject currentService = present.services().getOrDefault(spec.text("Name"), JsonObject.empty());
         spec.make("TaskTemplate").put("ForceUpdate", currentService.number("Spec.TaskTemplate.ForceUpdate"));

@@ -17,10 +17,10 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/// Deploys a stack.
+/// Deploys a stack in idempotent passes.
 ///
-/// Each pass reads the current state and applies the remaining changes. So another pass completes an interrupted one,
-/// for example after a change of the leader or a conflict with another client.
+/// Each pass reads the current state and applies the remaining changes. The next pass therefore completes an
+/// interrupted pass, for example after a leader change or a conflict with another client.
 public final class StackDeployment {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration RETRY_DELAY = Duration.ofMillis(300);
@@ -36,6 +36,8 @@ public final class StackDeployment {
     private final String id = UUID.randomUUID().toString();
     private String lastError = "";
 
+    /// Prepares the deployment of a target stack, without sending any change.
+    ///
     /// @param prune whether to remove objects that are no longer in the file
     public StackDeployment(ClientSession session, TargetStack target, ImagePinning pinning, boolean prune)
             throws CommandFailure {
@@ -46,16 +48,20 @@ public final class StackDeployment {
         this.prune = prune;
     }
 
-    /// Describes what [#run] would change; empty if nothing.
+    /// Returns the diff that [#run] would apply, or an empty string, and prints the warnings.
+    ///
+    /// @throws CommandFailure if the swarm would reject the deployment
     public String preview() throws CommandFailure, IOException {
         DryRunResult prospect = toDryRunResult(computeValidChanges());
         warn(prospect.warnings());
         return prospect.difference();
     }
 
-    /// @param difference empty if nothing would change
-    /// @param kept objects that are no longer in the file, and stay
-    /// @param missing refusals that have a place in the file
+    /// The diff, warnings and errors that a deployment would produce.
+    ///
+    /// @param difference the diff; empty if nothing would change
+    /// @param kept the objects that are no longer in the file, but are not pruned
+    /// @param missing the missing external objects, each with a position in the file
     public record DryRunResult(
             String difference,
             List<String> warnings,
@@ -63,7 +69,7 @@ public final class StackDeployment {
             List<Problem> missing,
             List<String> refusals) {}
 
-    /// What [#run] would do.
+    /// Computes the effects of [#run] without changing anything. Rejections are returned instead of thrown.
     public DryRunResult dryRun() throws CommandFailure, IOException {
         return toDryRunResult(computeChangesWithRetry());
     }
@@ -77,7 +83,10 @@ public final class StackDeployment {
                 now.refusals());
     }
 
-    /// @return names of the services that were created or updated
+    /// Applies the changes, retrying for up to 20 passes, without waiting for tasks.
+    ///
+    /// @return the names of the services that were created or updated
+    /// @throws CommandFailure if the swarm rejects a change, or another client changes a service
     public Set<String> run() throws CommandFailure, IOException {
         StackChanges first = computeValidChanges();
         first.volumes().forEach(session.out()::println);
@@ -95,8 +104,8 @@ public final class StackDeployment {
         throw CommandFailure.because("stack %s could not be finished: %s".formatted(target.stack(), lastError));
     }
 
-    /// A service that was rolled back is a problem until it is written, also if the file has returned to what
-    /// runs.
+    /// Returns no-op updates for rolled-back services that already match the file. A rolled-back service is listed
+    /// as a problem until the next write.
     private static List<DeploymentStep> rollbackAcknowledgements(StackChanges found) {
         return found.present().services().values().stream()
                 .filter(service -> Rollout.isRolledBack(service) && !service.has("PreviousSpec"))
@@ -106,7 +115,9 @@ public final class StackDeployment {
                 .toList();
     }
 
-    /// @throws CommandFailure if the swarm would refuse something
+    /// Computes the remaining changes.
+    ///
+    /// @throws CommandFailure if the swarm would reject any change
     private StackChanges computeValidChanges() throws CommandFailure, IOException {
         StackChanges now = computeChangesWithRetry();
         List<String> refusals = Stream.concat(
@@ -135,12 +146,13 @@ public final class StackDeployment {
         }
     }
 
-    /// If the very first connection fails, the address is probably wrong.
+    /// Returns whether a failure is worth a retry. A connection failure before the first change is not, because
+    /// the address is probably wrong.
     private boolean mayBeTransient(IOException failure) {
         return !changedServices.isEmpty() || !createdIds.isEmpty() || failure instanceof RefusedException;
     }
 
-    /// Prints a new obstacle once.
+    /// Prints an error as a warning, unless equal to the previous error.
     private void warnOnce(String subject, IOException failure) {
         String message = subject + ": " + failure.getMessage();
         if (!message.equals(lastError)) {
@@ -163,7 +175,7 @@ public final class StackDeployment {
         }
     }
 
-    /// @return whether everything is done; otherwise another pass is needed
+    /// Runs one pass over the changes, and returns false if another pass is needed.
     private boolean apply(Changes changes) throws CommandFailure, IOException {
         for (List<DeploymentStep> steps : List.of(changes.parts(), changes.serviceRemovals())) {
             List<StepOutcome> outcomes = executeInParallel(steps);
@@ -175,9 +187,10 @@ public final class StackDeployment {
         return applyServices(new ServiceOrder(changes.services())) && removeUnused(changes.unused());
     }
 
-    /// Repeats refused steps as long as others succeed: a service may need a port that another one releases.
+    /// Creates and updates services in dependency order. Rejected steps are retried while other steps succeed,
+    /// because a service may need a port that another service releases.
     ///
-    /// @return whether all are done; otherwise another pass is needed
+    /// @return false if another pass is needed
     private boolean applyServices(ServiceOrder services) throws CommandFailure, IOException {
         while (!services.isEmpty()) {
             List<StepOutcome> outcomes = executeInParallel(services.next());
@@ -194,8 +207,10 @@ public final class StackDeployment {
         return true;
     }
 
-    /// @param holderOutcomes the refusals of services that hold what others want
-    /// @return whether these only waited for each other's routes, which they have now
+    /// Resolves a deadlock of services that each claim another's route name, by swapping the routes first.
+    ///
+    /// @param holderOutcomes the rejections of the services that hold the contested names
+    /// @return whether the routes were swapped
     private boolean exchangeRoutes(ServiceOrder services, List<StepOutcome> holderOutcomes) throws IOException {
         List<DeploymentStep.Update> holders = RouteExchange.findHolders(services.steps());
         boolean isCircle = holderOutcomes.stream()
@@ -287,10 +302,10 @@ public final class StackDeployment {
         }
     }
 
-    /// Removes unused objects. Those still in use, such as a network with stopping tasks, remain until the next
-    /// deployment.
+    /// Removes unused objects. An object that is still in use, such as a network with stopping tasks, remains
+    /// until the next deployment.
     ///
-    /// @return whether no other pass is needed
+    /// @return false if another pass is needed
     private boolean removeUnused(List<DeploymentStep> unused) throws IOException {
         List<StepOutcome> outcomes = executeInParallel(unused);
         for (DeploymentStep step : rejectedSteps(outcomes)) {
@@ -302,7 +317,8 @@ public final class StackDeployment {
                         .isPresent());
     }
 
-    /// Clients that deploy the same stack at once complete each other's work, but none undoes another change.
+    /// Fails if a service that still needs an update has changed since the first pass. Concurrent deployments of
+    /// the same stack complete each other's work, but never undo a different change.
     private void refuseToOverwrite(CurrentStack first, StackChanges now) throws CommandFailure {
         for (DeploymentStep step : now.changes().services()) {
             if (step instanceof DeploymentStep.Update update) {
@@ -318,7 +334,7 @@ public final class StackDeployment {
         }
     }
 
-    /// Says what another client has changed, between two canonical specifications.
+    /// Returns the error that another client has changed a service, with the diff between two normalized specs.
     static CommandFailure concurrentChangeError(JsonObject service, JsonObject previous, JsonObject now, ClientSession session) {
         return CommandFailure.because(
                 "another client changed service %s at %s during this deployment:\n%s\nDeploy again to apply the compose file."

@@ -13,16 +13,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The result of a step.
+/// The result of sending a deployment step to the daemon.
 ///
-/// @param response the response of the daemon to a step that creates an object or updates a service, otherwise empty
-/// @param failure the error if it failed
+/// @param response the daemon's response if the step creates an object or updates a service; otherwise empty
+/// @param failure the error, if the step failed
 record StepOutcome(DeploymentStep step, JsonObject response, Optional<IOException> failure) {
-    /// What the request for a service has besides its spec.
+    /// The data that accompanies the spec in a service request.
     ///
-    /// @param header registry credentials
-    /// @param deployment an id that is the same for all requests of one run
+    /// @param header the registry credentials
+    /// @param deployment an ID shared by all requests of one deployment
     record RequestContext(String header, String deployment, TargetStack target, String service) {
+        /// Adds the deployment ID, and the services that share a volume with this service, to a request's
+        /// query.
         RequestPath addParameters(RequestPath path) {
             // The comma keeps an empty list in the request.
             return path.with("deployment", deployment)
@@ -31,7 +33,9 @@ record StepOutcome(DeploymentStep step, JsonObject response, Optional<IOExceptio
         }
     }
 
-    /// @param ids the ids of newly created secrets and configs, by kind and name
+    /// Sends a step to the daemon, capturing a failure in the result instead of throwing.
+    ///
+    /// @param ids the IDs of newly created secrets and configs, by kind and name
     static StepOutcome execute(DeploymentStep step, EngineClient engine, Map<String, String> ids, RequestContext context) {
         try {
             return new StepOutcome(step, send(step, engine, ids, context), Optional.empty());
@@ -40,8 +44,8 @@ record StepOutcome(DeploymentStep step, JsonObject response, Optional<IOExceptio
         }
     }
 
-    /// Returns the daemon's warnings about guards, fences, deployers and the addresses of ports.
-    /// [VolumeNotes] has told the rest.
+    /// Returns the daemon's warnings about route guards, fences, deployers and port addresses. [VolumeNotes] has
+    /// already reported the other warnings.
     List<String> warnings() {
         List<String> addresses = step.spec().trees("EndpointSpec.Ports").stream()
                 .map(port -> PortConfig.addressIn(port.text("Name")))
@@ -101,7 +105,7 @@ record StepOutcome(DeploymentStep step, JsonObject response, Optional<IOExceptio
         return RequestPath.of(operation, object.text("ID")).with("version", object.number("Version.Index"));
     }
 
-    /// The spec with the ids of its configs and secrets filled in.
+    /// Returns a copy of the spec with the IDs of newly created configs and secrets filled in.
     private static JsonObject withReferenceIds(JsonObject spec, Map<String, String> ids) {
         JsonObject filled = spec.copy();
         for (ObjectKind kind : ObjectKind.FILES) {

@@ -15,14 +15,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The compose file that the dashboard deployed last. It is a config of the stack, so `stack rm` removes it.
+/// The compose file that the dashboard deployed last. The file is stored as a config of the stack, so `stack rm`
+/// removes the file.
 ///
-/// @param number counts the stack's files; the swarm refuses a second config of a name, so only one client gets each
+/// @param number the sequence number; config names are unique, so only one client can store each number
 /// @param variables the variables in the format of `.env`
 public record StoredComposeFile(long number, String text, String variables, String createdAt) {
 
     private static final int STACK_NAME_LENGTH_MAX = 40;
 
+    /// Fetches the newest stored compose file of a stack; empty if there is none.
     public static Optional<StoredComposeFile> read(EngineClient engine, String stack) throws IOException {
         Optional<JsonObject> newest = listConfigs(engine, stack).stream().max(Comparator.comparingLong(StoredComposeFile::numberOf));
         if (newest.isEmpty()) {
@@ -34,9 +36,9 @@ public record StoredComposeFile(long number, String text, String variables, Stri
                 numberOf(config), content.text("File"), content.text("Variables"), config.text("CreatedAt")));
     }
 
-    /// Takes the place of the stack's former files.
+    /// Stores this compose file as a config, and deletes the stack's previous files.
     ///
-    /// @return false if another client has stored this number
+    /// @return false if another client has already stored this or a higher number
     public boolean store(EngineClient engine, String stack) throws IOException {
         String start = stack.length() <= STACK_NAME_LENGTH_MAX ? stack : "%.31s-%.8s".formatted(stack, Hashes.hex(stack));
         byte[] content =

@@ -9,10 +9,11 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/// The swarm's nodes as records, so that the client checks constraints as the scheduler does.
+/// Reads the swarm's nodes as model records, so that the client evaluates constraints exactly like the scheduler.
 public final class SwarmNodes {
     private SwarmNodes() {}
 
+    /// Fetches all nodes of the swarm as [Node] records.
     public static List<Node> list(EngineClient engine) throws IOException {
         return engine.list(Operation.NODE_LIST).stream()
                 .map(node -> Codec.JSON.read(Json.plain(node.map()).getBytes(StandardCharsets.UTF_8), Node.class))

@@ -9,13 +9,13 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/// The swarm's pinned volumes, as the commands of stacks see them.
+/// Lists and describes the swarm's pinned volumes, for the stack commands.
 public final class SwarmVolumes {
     private SwarmVolumes() {}
 
-    /// The volumes that a node has.
+    /// Fetches the pinned volumes that are assigned to a node.
     ///
-    /// @return empty if the daemon pins no volumes, as Docker's
+    /// @return empty if the daemon does not pin volumes, like Docker
     public static Optional<List<JsonObject>> list(EngineClient engine) throws IOException {
         try {
             return Optional.of(engine.list(Operation.VOLUME_LIST).stream()
@@ -29,7 +29,7 @@ public final class SwarmVolumes {
         }
     }
 
-    /// Such as `volume shop_db is on worker-2 (12MB)`.
+    /// Returns a sentence with a volume's node and size, such as `volume shop_db is on worker-2 (12MB)`.
     public static String describeLocation(JsonObject volume) {
         long bytes = volume.number("SizeBytes");
         return "volume %s is on %s%s"
@@ -39,7 +39,7 @@ public final class SwarmVolumes {
                         bytes == 0 ? "" : " (" + Sizes.decimal(bytes) + ")");
     }
 
-    /// The names of the volumes that a service's specification mounts, with their placeholders.
+    /// Returns the names of the volumes that a service spec mounts, with template placeholders unexpanded.
     public static List<String> mountedVolumeNames(JsonObject spec) {
         return spec.trees("TaskTemplate.ContainerSpec.Mounts").stream()
                 .filter(mount -> mount.text("Type").equals("volume"))

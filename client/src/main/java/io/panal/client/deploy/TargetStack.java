@@ -15,12 +15,12 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/// A stack as it should be, as request bodies of the Engine API.
+/// The desired state of a stack, as request bodies of the Engine API.
 ///
-/// @param parts networks, secrets and configs with their full names, such as `shop_back`
-/// @param services that refer to networks, secrets and configs by name
-/// @param outside external objects that must exist
-/// @param volumes named local ones, by the service that mounts them
+/// @param parts the networks, secrets and configs with full names, such as `shop_back`
+/// @param services the service specs, which refer to networks, secrets and configs by name
+/// @param outside the external objects that must exist
+/// @param volumes the named local volumes, by mounting service
 public record TargetStack(
         String stack,
         Map<ObjectKind, List<JsonObject>> parts,
@@ -36,9 +36,12 @@ public record TargetStack(
         volumes = Map.copyOf(volumes);
     }
 
+    /// An external network, secret or config that must exist before the deployment.
+    ///
     /// @param place the position in the compose file
     public record External(ObjectKind kind, String name, Place place) {}
 
+    /// Converts the plan of a compose project to the JSON bodies of the Engine API.
     public static TargetStack of(StackPlan plan) throws IOException {
         Map<ObjectKind, List<JsonObject>> parts = new EnumMap<>(ObjectKind.class);
         parts.put(ObjectKind.NETWORK, bodies(plan.networks()));
@@ -74,9 +77,10 @@ public record TargetStack(
         return parts.getOrDefault(kind, List.of());
     }
 
-    /// The other services of the file that mount a volume of a service.
+    /// Returns the stack's other services that mount a volume of this service, sorted.
     ///
-    /// @param bothWrite whether to take those that write to one with it, or the rest
+    /// @param bothWrite whether to select the services that write to a volume together with this service, or the
+    ///     remaining services
     List<String> servicesSharingVolume(String service, boolean bothWrite) {
         return volumes.keySet().stream()
                 .filter(other -> !other.equals(service)

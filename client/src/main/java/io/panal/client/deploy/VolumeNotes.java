@@ -17,16 +17,18 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// What the changes of a deployment mean for pinned volumes.
+/// The effects of a deployment's changes on pinned volumes, as messages for the user.
 ///
-/// @param facts where the volumes of changed services are
-/// @param warnings about services that will wait for a volume or leave its data behind
-/// @param refusals what the manager would refuse
+/// @param facts the locations of the volumes of changed services
+/// @param warnings the warnings about services that will wait for a volume or leave data behind
+/// @param refusals the changes that the manager would reject
 record VolumeNotes(Set<String> facts, Set<String> warnings, Set<String> refusals) {
     static VolumeNotes none() {
         return new VolumeNotes(new LinkedHashSet<>(), new LinkedHashSet<>(), new LinkedHashSet<>());
     }
 
+    /// The pinned volumes and the nodes that the volume checks need.
+    ///
     /// @param volumes the volumes, by name
     private record Swarm(Map<String, JsonObject> volumes, List<Node> nodes) {}
 
@@ -103,7 +105,8 @@ record VolumeNotes(Set<String> facts, Set<String> warnings, Set<String> refusals
         };
     }
 
-    /// `--prune` must not remove a service whose successor is then refused.
+    /// Rejects a service whose tasks would use a pinned volume from several nodes. The check runs early, so that
+    /// `--prune` does not remove a service whose successor is then rejected.
     private void checkMultipleWriters(DeploymentStep step, TargetStack target, Swarm swarm) {
         String service = step.spec().text("Name");
         boolean isNewAndAlone = step instanceof DeploymentStep.Create
@@ -119,6 +122,8 @@ record VolumeNotes(Set<String> facts, Set<String> warnings, Set<String> refusals
         }
     }
 
+    /// Records where a mounted volume is, and warns if the service will wait for the volume or start without the
+    /// data.
     private void checkMount(DeploymentStep step, VolumeUse use, Swarm swarm) {
         JsonObject volume = swarm.volumes().get(use.name());
         if (use.isExclusive() && step.spec().text("UpdateConfig.Order").equals("start-first")) {
@@ -170,7 +175,8 @@ record VolumeNotes(Set<String> facts, Set<String> warnings, Set<String> refusals
                 .map(availability -> "has the availability " + availability.word());
     }
 
-    /// All tasks mount the volumes without a slot in their names, so those must be on one node.
+    /// Warns if a service's pinned volumes are on different nodes. Every task mounts all volumes without a slot in
+    /// the name, so these volumes must share a node.
     private void checkColocation(DeploymentStep step, List<VolumeUse> uses, Swarm swarm) {
         List<JsonObject> volumes = uses.stream()
                 .filter(use -> use.isPinned() && !use.isOfSlot())

@@ -10,35 +10,41 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A daemon's address.
+/// The address and TLS settings of a daemon.
 ///
-/// @param name the name as users write it, such as `unix:///run/panal/docker.sock`
-/// @param place the socket's address
-/// @param tls present if the connection is encrypted
+/// @param name the address as written by users, such as `unix:///run/panal/docker.sock`
+/// @param place the socket or program to connect to
+/// @param tls the TLS files, if the connection is encrypted
 public record DaemonAddress(String name, Transport place, Optional<Tls> tls) {
-    /// A socket's address.
+    /// The means of reaching a daemon: a socket or a helper program.
     public sealed interface Transport {
+        /// A daemon that listens on a Unix socket.
         record Unix(Path path) implements Transport {}
 
+        /// A daemon that listens on a TCP port.
         record Tcp(String host, int port) implements Transport {}
 
-        /// @param command speaks the Engine API on its standard streams
+        /// A daemon that is reached through a helper process, such as `ssh`.
+        ///
+        /// @param command the command that relays the Engine API over stdin and stdout
         record Program(List<String> command) implements Transport {}
 
-        /// A socket that no path leads to safely.
+        /// A socket that cannot be opened safely by path, and so supplies custom connect logic.
         non-sealed interface Indirect extends Transport {
+            /// Opens a new connection to the daemon, which the caller must close.
             SocketChannel connect() throws IOException;
         }
     }
 
-    /// TLS files for trust and authentication; missing files are ignored.
+    /// The PEM files for trust and client authentication. A missing certificate or key is ignored; the CA is
+    /// needed only for verification.
     ///
-    /// @param verify whether to check the daemon's certificate
+    /// @param verify whether to verify the daemon's certificate
     public record Tls(boolean verify, Path ca, Path certificate, Path key) {}
 
-    /// Reads an address in the format of `-H` and `DOCKER_HOST`.
+    /// Parses an address in the format of `-H` and `DOCKER_HOST`: `unix://`, `tcp://` or `ssh://`.
     ///
-    /// @throws UnreachableException if it is invalid
+    /// @throws UnreachableException if the address is invalid
     public static DaemonAddress parse(String text, Optional<Tls> tls) throws UnreachableException {
         int scheme = text.indexOf("://");
         String kind = scheme < 0 ? "tcp" : text.substring(0, scheme);
@@ -52,7 +58,8 @@ public record DaemonAddress(String name, Transport place, Optional<Tls> tls) {
         };
     }
 
-    /// The docker client's command (28.5), so that a key with a forced command serves both.
+    /// Converts an `ssh://` address to the same command that the docker client (28.5) runs, so that a key with a
+    /// forced command works for both clients.
     private static Transport parseSsh(String text, String rest) throws UnreachableException {
         Matcher parts = Pattern.compile(
                         "(?:(\\w[\\w.@-]*)@)?(?:(\\w[\\w.-]*)|\\[([0-9a-fA-F:.]+)])(?::([0-9]+))?(?:/|(/[\\w./-]+))?")

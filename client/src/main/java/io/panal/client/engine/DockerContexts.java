@@ -15,15 +15,16 @@ import java.util.TreeMap;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
-/// The docker client's contexts: a directory for each, named by the SHA-256 of its name (Docker 28.5).
+/// Reads the docker client's contexts. Each context is a directory named by the SHA-256 of the context's name
+/// (Docker 28.5).
 ///
-/// @param configuration usually `~/.docker`
+/// @param configuration the client's configuration directory, by default `~/.docker`
 public record DockerContexts(Path configuration) {
     public static final String DEFAULT = "default";
 
-    /// What `docker context use` has chosen.
+    /// Returns the context selected by `docker context use`, or `default`.
     ///
-    /// @throws IOException also if the file is damaged, because a guess could hit another swarm
+    /// @throws IOException if `config.json` is corrupt, because a fallback could address the wrong swarm
     public String current() throws IOException {
         Path file = configuration.resolve("config.json");
         String name =
@@ -40,6 +41,9 @@ public record DockerContexts(Path configuration) {
         }
     }
 
+    /// Returns the daemon address and TLS files of a named context.
+    ///
+    /// @throws UnreachableException if the context does not exist or is unreadable
     public DaemonAddress address(String name) throws IOException {
         Path file = configuration.resolve("contexts", "meta", Hashes.hex(name), "meta.json");
         if (!Files.exists(file)) {
@@ -58,9 +62,9 @@ public record DockerContexts(Path configuration) {
         return DaemonAddress.parse(endpoint.text("Host"), usesTls ? Optional.of(tls) : Optional.empty());
     }
 
-    /// A zip file for `docker context import`.
+    /// Creates a zip file for `docker context import`.
     ///
-    /// @param keys PEM, by the names `ca.pem`, `cert.pem` and `key.pem`
+    /// @param keys the PEM contents, by the names `ca.pem`, `cert.pem` and `key.pem`
     public static byte[] archive(String name, String host, Map<String, String> keys) throws IOException {
         var bytes = new ByteArrayOutputStream();
         try (var zip = new ZipOutputStream(bytes)) {

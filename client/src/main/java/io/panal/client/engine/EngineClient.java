@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The Docker Engine API of one daemon.
+/// A client for the Docker Engine API of one daemon. Error responses are thrown as [RefusedException].
 public final class EngineClient implements AutoCloseable {
-    /// The newest supported version. With an older daemon, the client uses the daemon's version.
+    /// The newest supported API version. With an older daemon, the client uses the daemon's version.
     public static final String NEWEST = "1.50";
 
     private static final byte[] EMPTY = new byte[0];
@@ -24,20 +24,22 @@ public final class EngineClient implements AutoCloseable {
     private String version = "";
     private boolean isPanal;
 
-    /// @param dial connects to the daemon
-    /// @param desiredVersion the API version to use; empty to negotiate one with the daemon
+    /// Creates a client without sending a request.
+    ///
+    /// @param dial the factory for connections to the daemon
+    /// @param desiredVersion the API version to use; empty to negotiate with the daemon
     public EngineClient(Supplier<EngineTransport> dial, String desiredVersion) {
         this.dial = dial;
         this.connection = dial.get();
         this.requestedVersion = desiredVersion;
     }
 
-    /// Another connection to the same daemon.
+    /// Returns a client with a separate connection to the same daemon, using an already negotiated API version.
     EngineClient withNewConnection(String agreedVersion) {
         return new EngineClient(dial, agreedVersion);
     }
 
-    /// The negotiated API version, such as `1.41`.
+    /// Returns the API version in use, such as `1.41`, negotiating on the first call.
     public String version() throws IOException {
         if (version.isEmpty()) {
             version = requestedVersion.isEmpty() ? negotiateVersion() : requestedVersion;
@@ -45,7 +47,7 @@ public final class EngineClient implements AutoCloseable {
         return version;
     }
 
-    /// Whether the negotiated version is at least this one.
+    /// Returns whether the negotiated API version is `other` or newer.
     public boolean isAtLeast(String other) throws IOException {
         return versionOrdinal(version()) >= versionOrdinal(other);
     }
@@ -67,43 +69,54 @@ public final class EngineClient implements AutoCloseable {
         }
     }
 
+    /// Sends a GET request without parameters, and returns the JSON object.
     public JsonObject get(Operation operation) throws IOException {
         return get(RequestPath.of(operation));
     }
 
+    /// Fetches the object with this name or ID.
     public JsonObject get(Operation operation, String object) throws IOException {
         return get(RequestPath.of(operation, object));
     }
 
-    /// Reads one object.
+    /// Sends a GET request, and returns the JSON object.
+    ///
+    /// @throws RefusedException if the daemon responds with an error
     public JsonObject get(RequestPath path) throws IOException {
         return JsonObject.of(json(send("GET", path, "", EMPTY)));
     }
 
-    /// @param headers additional header lines, each with its line end
+    /// Sends a GET request with extra headers, and returns the JSON object.
+    ///
+    /// @param headers the additional header lines, each ending with CRLF
     public JsonObject get(RequestPath path, String headers) throws IOException {
         return JsonObject.of(json(send("GET", path, headers, EMPTY)));
     }
 
+    /// Sends a GET request without parameters, and returns the objects of the JSON array.
     public List<JsonObject> list(Operation operation) throws IOException {
         return list(RequestPath.of(operation));
     }
 
-    /// Reads a list of objects.
+    /// Sends a GET request, and returns the objects of the JSON array.
     public List<JsonObject> list(RequestPath path) throws IOException {
         return JsonObject.list(json(send("GET", path, "", EMPTY)));
     }
 
+    /// Posts a JSON body, or no body for null, to a path without parameters, and returns the response object.
     public JsonObject post(Operation operation, @Nullable Object body) throws IOException {
         return post(RequestPath.of(operation), body);
     }
 
-    /// Sends JSON and reads an object; an empty answer counts as an empty object.
+    /// Posts a JSON body, or no body for null, and returns the response object. An empty response yields an empty
+    /// object.
     public JsonObject post(RequestPath path, @Nullable Object body) throws IOException {
         return post(path, body, "");
     }
 
-    /// @param headers additional header lines, each with its line end
+    /// Posts a JSON body with extra headers, and returns the response object.
+    ///
+    /// @param headers the additional header lines, each ending with CRLF
     public JsonObject post(RequestPath path, @Nullable Object body, String headers) throws IOException {
         if (body == null) {
             return JsonObject.of(json(send("POST", path, headers, EMPTY)));
@@ -112,7 +125,7 @@ public final class EngineClient implements AutoCloseable {
         return JsonObject.of(json(send("POST", path, "Content-Type: application/json\r\n" + headers, bytes)));
     }
 
-    /// Sends JSON and reads a text, such as a node's id.
+    /// Posts a JSON body, and returns a response that is a JSON string, such as a node's ID.
     public String postText(Operation operation, Object body) throws IOException {
         byte[] bytes = Json.compact(body).getBytes(StandardCharsets.UTF_8);
         return json(send("POST", RequestPath.of(operation), "Content-Type: application/json\r\n", bytes))
@@ -121,25 +134,31 @@ public final class EngineClient implements AutoCloseable {
                 : "";
     }
 
+    /// Sends a DELETE request to a path without an object or parameters.
     public void delete(Operation operation) throws IOException {
         delete(RequestPath.of(operation));
     }
 
+    /// Deletes the object with this name or ID.
     public void delete(Operation operation, String object) throws IOException {
         delete(RequestPath.of(operation, object));
     }
 
+    /// Sends a DELETE request, and discards the response body.
+    ///
+    /// @throws RefusedException if the daemon responds with an error
     public void delete(RequestPath path) throws IOException {
         send("DELETE", path, "", EMPTY).bytes();
     }
 
-    /// Opens an answer of unlimited length, on its own connection.
+    /// Sends a GET request on a dedicated connection, and returns the unbounded response body. Closing the stream
+    /// closes the connection.
     public InputStream stream(RequestPath path) throws IOException {
         EngineTransport dialed = dial.get();
         return bodyOf(dialed, dialed.send("GET", "/v" + version() + path, "", EMPTY));
     }
 
-    /// Like [#stream(RequestPath)], for a POST with a streamed body.
+    /// Posts a streamed body on a dedicated connection, and returns the response like [#stream(RequestPath)].
     ///
     /// @param length the length of the body in bytes; negative if unknown
     public InputStream stream(RequestPath path, String headers, InputStream body, long length) throws IOException {
@@ -167,12 +186,14 @@ public final class EngineClient implements AutoCloseable {
         return requireSuccess(response);
     }
 
-    /// Whether the last response came from Panal's daemon. It costs no request.
+    /// Returns whether the last response came from Panal's daemon, without sending a request.
     public boolean isPanal() {
         return isPanal;
     }
 
-    /// @throws RefusedException with the daemon's reason, if the status is an error
+    /// Returns the response if the status is below 400.
+    ///
+    /// @throws RefusedException with the daemon's message, for an error status
     public static Response requireSuccess(Response response) throws IOException {
         if (response.status() < 400) {
             return response;

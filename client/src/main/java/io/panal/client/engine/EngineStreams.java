@@ -21,9 +21,9 @@ import java.security.cert.PKIXReason;
 import java.time.Duration;
 import javax.net.ssl.SSLException;
 
-/// An open connection as two streams.
+/// An open connection to a daemon, as a pair of streams.
 ///
-/// @param closing closes the connection
+/// @param closing the action that closes the connection
 record EngineStreams(InputStream in, OutputStream out, AutoCloseable closing) {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(30);
 

@@ -5,10 +5,14 @@ import java.io.InputStream;
 
 /// Sends requests to a daemon, over a connection or to a simulated cluster.
 public interface EngineTransport extends AutoCloseable {
-    /// @param headers additional header lines, each with its line end
+    /// Sends an HTTP request, and returns the response with an unread body.
+    ///
+    /// @param headers the additional header lines, each ending with CRLF
     /// @throws UnreachableException if there is no daemon
     Response send(String method, String path, String headers, byte[] body) throws IOException;
 
+    /// Sends an HTTP request with a streamed body. The default implementation buffers the whole body.
+    ///
     /// @param length the length of the body in bytes; negative if unknown
     default Response send(String method, String path, String headers, InputStream body, long length)
             throws IOException {

@@ -10,13 +10,14 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// HTTP/1.1 over one connection that stays open between requests.
+/// Sends HTTP/1.1 requests to a daemon over one keep-alive connection.
 public final class HttpConnection implements EngineTransport {
     private static final int BUFFER_BYTES = 65_536;
 
     private final DaemonAddress endpoint;
     private @Nullable EngineStreams wire;
 
+    /// Creates a transport that connects to the daemon on the first request.
     public HttpConnection(DaemonAddress endpoint) {
         this.endpoint = endpoint;
     }
@@ -35,7 +36,8 @@ public final class HttpConnection implements EngineTransport {
         }
     }
 
-    /// A connection is never used again after a failure.
+    /// Sends a request without a retry, connecting if necessary. After a failure, the connection is closed and
+    /// never reused.
     private Response sendOnce(String method, String path, String headers, byte[] body) throws IOException {
         EngineStreams current = wire == null ? EngineStreams.open(endpoint) : wire;
         wire = current;
@@ -51,11 +53,11 @@ public final class HttpConnection implements EngineTransport {
         }
     }
 
-    /// Sends a request with a streamed body, on its own connection.
+    /// Sends a request with a streamed body on a new connection.
     ///
-    /// @param headers additional header lines, each with its line end
+    /// @param headers the additional header lines, each ending with CRLF
     /// @param length the length of the body in bytes; negative if unknown
-    /// @return the daemon's answer, which may arrive before it has read the whole body
+    /// @return the daemon's response, which may arrive before the whole body is sent
     @Override
     public Response send(String method, String path, String headers, InputStream body, long length) throws IOException {
         close();
@@ -72,7 +74,7 @@ public final class HttpConnection implements EngineTransport {
         return readResponse(fresh.in(), method.equals("HEAD"));
     }
 
-    /// The daemon has stopped reading the body.
+    /// Signals that the daemon has stopped reading the request body.
     private static final class UnsentException extends IOException {
         private static final long serialVersionUID = 1L;
 

@@ -5,17 +5,20 @@ import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.List;
 
-/// What the key with which a client reaches a manager may do. The engine enforces it.
+/// The rights of the key with which a client connects to a manager. The engine enforces the rights.
 ///
-/// @param user empty for Docker, which knows no users
-/// @param deploy names of stacks
+/// @param user the user's name; empty for Docker, which has no users
+/// @param deploy the names of the stacks that the user may deploy
 public record OwnRights(String user, boolean admin, List<String> deploy) {
+    /// Fetches the caller's rights from a manager, over a temporary connection.
     public static OwnRights read(DaemonAddress manager) throws IOException {
         try (var engine = new EngineClient(() -> new HttpConnection(manager), "")) {
             return read(engine);
         }
     }
 
+    /// Fetches the caller's rights. With a daemon that has no users, such as Docker, the caller is an
+    /// administrator.
     public static OwnRights read(EngineClient engine) throws IOException {
         try {
             JsonObject identity = engine.get(Operation.SYSTEM_WHOAMI);

@@ -12,30 +12,33 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /// Sends several requests to one daemon in parallel, over a few reused connections.
 public final class ParallelRequests implements AutoCloseable {
-    /// How many connections to a real daemon a client opens.
+    /// The number of parallel connections that a client opens to a real daemon.
     public static final int CONNECTIONS = 4;
 
     private final EngineClient primary;
     private final int connections;
     private final ConcurrentLinkedDeque<EngineClient> idle = new ConcurrentLinkedDeque<>();
 
-    /// @param primary used alone if one connection is enough; stays open
-    /// @param connections the largest number of connections
+    /// Creates a connection pool for a daemon.
+    ///
+    /// @param primary the client used when a single connection suffices; not closed by the pool
+    /// @param connections the maximum number of parallel connections
     public ParallelRequests(EngineClient primary, int connections) {
         this.primary = primary;
         this.connections = connections;
     }
 
-    /// One or more requests.
+    /// A unit of work that sends one or more requests over a single connection.
     @FunctionalInterface
     public interface EngineCall<T> {
+        /// Sends the requests with a client that no other thread uses meanwhile, and returns the result.
         T call(EngineClient engine) throws IOException;
     }
 
-    /// Runs all of them, in any order.
+    /// Runs the calls in parallel, in any order.
     ///
-    /// @return the results in the given order
-    /// @throws IOException the first failure, after all have ended
+    /// @return the results in the order of the calls
+    /// @throws IOException the first failure, after all started calls have ended
     public <T> List<T> runAll(List<? extends EngineCall<? extends T>> calls) throws IOException {
         int helpers = Math.min(connections, calls.size()) - 1;
         if (helpers <= 0) {

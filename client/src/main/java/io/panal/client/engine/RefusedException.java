@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The daemon answered with an error.
+/// Signals that the daemon responded with an HTTP error status.
 public final class RefusedException extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -19,28 +19,28 @@ public final class RefusedException extends IOException {
         this.reason = reason;
     }
 
-    /// The daemon's words.
+    /// Returns the daemon's error message, without the `Error response from daemon` prefix.
     public String reason() {
         return reason;
     }
 
-    /// The HTTP status, 400 to 599.
+    /// Returns the HTTP status, 400 to 599.
     public int status() {
         return status;
     }
 
-    /// The refusals on which commands decide. The Engine API has no code for them, only Docker's words, and this is
-    /// the one place that reads these.
+    /// The categories of daemon errors that commands react to. The Engine API has no error codes, only Docker's
+    /// messages, and this enum is the only place that parses the messages.
     public enum Kind {
-        /// There is no leader at the moment, or it is busy.
+        /// The swarm has no leader at the moment, or the leader is busy.
         UNAVAILABLE("does not have a leader", "deadline exceeded", "code = Unavailable", "try again$"),
-        /// The node is a worker or is locked, which does not pass by itself.
+        /// The node is a worker or is locked, so a retry does not help.
         NO_MANAGER("swarm manager", "needs to be unlocked"),
-        /// The object has a newer version than the one that was read.
+        /// The object has changed since the client read the version in the request.
         OUT_OF_SEQUENCE("update out of sequence"),
         /// The update would change the content of a secret or config.
         CONTENT_CHANGED("only updates to Labels are allowed"),
-        /// The daemon cannot choose the address that it advertises.
+        /// The daemon cannot choose an IP address to advertise.
         NO_ADDRESS("could not choose an IP address to advertise", "could not find the system's IP address"),
         OTHER;
 
@@ -51,6 +51,7 @@ public final class RefusedException extends IOException {
         }
     }
 
+    /// Classifies the error by message. An unrecognized error with status 503 counts as `UNAVAILABLE`.
     public Kind kind() {
         Kind kind = Stream.of(Kind.values())
                 .filter(candidate -> candidate.messagePattern.matcher(reason).find())
@@ -59,12 +60,13 @@ public final class RefusedException extends IOException {
         return kind == Kind.OTHER && status == 503 ? Kind.UNAVAILABLE : kind;
     }
 
-    /// The service that has the port for which another one was refused.
+    /// Returns the name of the service that already uses the requested port, if the error is a port conflict.
     public Optional<String> portHolder() {
         Matcher holder = Pattern.compile("in use by service '([^']+)'").matcher(reason);
         return holder.find() ? Optional.of(holder.group(1)) : Optional.empty();
     }
 
+    /// Returns whether the status is 404: the object does not exist, or the daemon lacks the endpoint.
     public boolean isNotFound() {
         return status == 404;
     }

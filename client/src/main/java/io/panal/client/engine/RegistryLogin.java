@@ -9,13 +9,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 
-/// Credentials from the client's configuration, where `docker login` stores them.
+/// Builds registry authentication headers from the credentials that `docker login` stores in the client's
+/// configuration.
 public final class RegistryLogin {
     private static final String DOCKER_HUB_KEY = "https://index.docker.io/v1/";
 
     private RegistryLogin() {}
 
-    /// The header with the credentials for an image's registry; anonymous without any.
+    /// Returns the `X-Registry-Auth` header line for an image's registry; anonymous if no credentials are stored.
     public static String header(Path configuration, String image) throws IOException {
         String domain = ImageNames.domain(image);
         JsonObject login = readCredentials(configuration, domain.equals(ImageNames.DEFAULT_DOMAIN) ? DOCKER_HUB_KEY : domain);
@@ -23,7 +24,8 @@ public final class RegistryLogin {
         return "X-Registry-Auth: " + Base64.getUrlEncoder().encodeToString(json) + "\r\n";
     }
 
-    /// The header of a build, with the credentials for all registries: a Dockerfile may name any of them.
+    /// Returns the `X-Registry-Config` header line for a build, with all stored credentials, because a Dockerfile
+    /// may use any registry.
     public static String headerOfAll(Path configuration) throws IOException {
         JsonObject all = JsonObject.empty();
         for (String registry : readAuths(configuration).map().keySet()) {

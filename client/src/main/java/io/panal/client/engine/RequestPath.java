@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// A path with parameters, ordered by name.
+/// A mutable builder for the path and query of an Engine API request. Parameters are sorted by name.
 public final class RequestPath {
     private final Operation operation;
     private final String object;
@@ -19,20 +19,25 @@ public final class RequestPath {
         this.object = object;
     }
 
+    /// Returns the path of an operation that names no object.
     public static RequestPath of(Operation operation) {
         return of(operation, "");
     }
 
-    /// @param object a name or an id, which may come from the user
+    /// Returns the path of an operation on one object.
+    ///
+    /// @param object a name or ID, which is escaped and so may come from the user
     public static RequestPath of(Operation operation, String object) {
         return new RequestPath(operation, object);
     }
 
+    /// Returns the API operation that this path addresses.
     public Operation operation() {
         return operation;
     }
 
-    /// Escapes like Go's url package: a reference such as `registry:5000/web:1` stays readable.
+    /// Percent-encodes an object name like Go's url package, so that a reference such as `registry:5000/web:1`
+    /// stays readable.
     private static String escapeSegment(String name) {
         var out = new StringBuilder();
         for (byte b : name.getBytes(StandardCharsets.UTF_8)) {
@@ -48,6 +53,7 @@ public final class RequestPath {
         return out.toString();
     }
 
+    /// Sets a query parameter in place, replacing any previous value, and returns this path.
     public RequestPath with(String name, Object value) {
         parameters.put(name, String.valueOf(value));
         return this;
@@ -66,7 +72,7 @@ public final class RequestPath {
         return all.isEmpty() ? this : with("filters", Json.compact(all));
     }
 
-    /// Adds one filter with one value.
+    /// Sets the `filters` parameter to a single filter with a single value.
     public RequestPath filter(String name, String value) {
         return filters(Map.of(name, List.of(value)));
     }

@@ -4,10 +4,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Map;
 
-/// An answer with an unread body.
+/// An HTTP response with an unread body.
 ///
-/// @param headers the headers by lower-case name
-/// @param body must be read completely before the next request, or closed by [HttpConnection#close]
+/// @param headers the headers by lowercase name
+/// @param body the body, which must be read completely before the next request, or be closed by
+///     [HttpConnection#close]
 public record Response(int status, Map<String, String> headers, InputStream body) {
     byte[] bytes() throws IOException {
         return body.readAllBytes();

@@ -5,12 +5,13 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 
-/// The body of an answer: with a known length, in chunks, or until the connection ends.
+/// Reads the body of an HTTP response: with a known length, chunked, or until the connection closes.
 final class ResponseBody extends BlockInput {
     static final long CHUNKED = -1;
     static final long UNTIL_CLOSE = -2;
 
     private final InputStream in;
+    /// The content length in bytes, or [#CHUNKED], or [#UNTIL_CLOSE].
     private final long framing;
     private long remainingBytes;
     private boolean started;

@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 
-/// Encrypts connections with the client's certificate and the trusted authority, from PEM files.
+/// Wraps sockets in TLS, with the client certificate and the trusted CA from PEM files.
 final class TlsSockets {
 
     private TlsSockets() {}

@@ -6,6 +6,7 @@ import java.io.IOException;
 public final class UnreachableException extends IOException {
     private static final long serialVersionUID = 1L;
 
+    /// Creates a connection failure whose message is printed to the user unchanged.
     public UnreachableException(String message) {
         super(message);
     }

@@ -1,6 +1,7 @@
 /// A small HTTP client for the Docker Engine API.
 ///
-/// **Invariant:** sends one request at a time; knows paths, JSON and errors, but not their meaning.
+/// **Invariant:** each connection sends one request at a time. The package handles paths, JSON and errors, but
+/// does not interpret the objects.
 @NullMarked
 package io.panal.client.engine;
 

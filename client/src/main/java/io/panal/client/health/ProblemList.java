@@ -12,16 +12,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// The answer to `GET /panal/problems`.
+/// The response to `GET /panal/problems`.
 ///
-/// @param isOfSwarm false if the daemon knows only its own node
-/// @param node the id of the daemon's node; empty outside a swarm
-/// @param entries objects of `core/health/Problem`, the worst first; also notes
+/// @param isOfSwarm whether the list covers the whole swarm, and not only the daemon's node
+/// @param node the ID of the daemon's node; empty outside a swarm
+/// @param entries the problems and notes as JSON of `core/health/Problem`, worst first
 public record ProblemList(boolean isOfSwarm, String node, List<JsonObject> entries) {
     private static final int PRINTED_MAX = 5;
 
-    /// @param isFresh whether the daemon checks its host again first
-    /// @return empty for Docker
+    /// Fetches the daemon's list of problems.
+    ///
+    /// @param isFresh whether the daemon reruns the host checks first
+    /// @return empty for Docker, which has no such list
     public static Optional<ProblemList> read(EngineClient engine, boolean isFresh) throws IOException {
         try {
             RequestPath path = RequestPath.of(Operation.SYSTEM_PROBLEMS);
@@ -36,14 +38,14 @@ public record ProblemList(boolean isOfSwarm, String node, List<JsonObject> entri
         }
     }
 
-    /// The problems, without notes.
+    /// Returns the entries whose severity is above `note`.
     public List<JsonObject> problems() {
         return entries.stream()
                 .filter(entry -> !entry.text("Severity").equals("note"))
                 .toList();
     }
 
-    /// The id of the entry that explains this one; empty if the list has none.
+    /// Returns the ID of the entry that is the root cause of a problem; empty if the list has none.
     public Optional<String> causeOf(JsonObject effect) {
         String object = effect.text("Follows");
         return object.isEmpty()
@@ -56,10 +58,12 @@ public record ProblemList(boolean isOfSwarm, String node, List<JsonObject> entri
                         .findFirst();
     }
 
-    /// Two lines for each problem of these services, then of the nodes and of the whole swarm.
+    /// Formats the cause and remedy of up to five problems: first of these services, then of the nodes and the
+    /// whole swarm.
     ///
-    /// @param services their ids
-    /// @param showsTasks whether the caller prints what `panal service why` does
+    /// @param services the IDs of the services
+    /// @param showsTasks whether the caller already prints the task details of `panal service why`, so that
+    ///     remedies pointing there are omitted
     public static List<String> describeForServices(Set<String> services, EngineClient engine, boolean showsTasks)
             throws IOException {
         List<JsonObject> found = read(engine, false).map(ProblemList::problems).orElse(List.of()).stream()

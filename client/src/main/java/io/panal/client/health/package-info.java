@@ -1,6 +1,6 @@
-/// Reads the list of problems that a daemon of Panal gives.
+/// Reads the list of problems that a Panal daemon reports.
 ///
-/// **Invariant:** it shows that list, and has no rules of its own.
+/// **Invariant:** only presents that list, and defines no health rules.
 @NullMarked
 package io.panal.client.health;
 

@@ -16,7 +16,9 @@ public final class Json {
 
     private Json() {}
 
-    /// @throws IOException if the text is not JSON
+    /// Parses a JSON document into a tree.
+    ///
+    /// @throws IOException if the input is not JSON
     public static @Nullable Object read(byte[] text) throws IOException {
         try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), text)) {
             parser.nextToken();
@@ -35,7 +37,7 @@ public final class Json {
         }
     }
 
-    /// A sequence of JSON values.
+    /// A reader for consecutive JSON values in a stream.
     public static final class Sequence implements AutoCloseable {
         private final JsonParser parser;
 
@@ -43,6 +45,8 @@ public final class Json {
             this.parser = parser;
         }
 
+        /// Reads the next JSON value, blocking until the value is complete.
+        ///
         /// @return null at the end of the stream
         /// @throws IOException if the input is not JSON
         public @Nullable Object next() throws IOException {
@@ -59,17 +63,17 @@ public final class Json {
         }
     }
 
-    /// On one line without blanks, like Go's `json.Marshal`.
+    /// Serializes a tree on one line without spaces, like Go's `json.Marshal`.
     public static String compact(@Nullable Object value) {
         return new JsonWriter("", true).write(value);
     }
 
-    /// Like [#compact(Object)], but without escaping `<`, `>` and `&`.
+    /// Serializes a tree like [#compact(Object)], but without escaping `<`, `>` and `&`.
     public static String plain(@Nullable Object value) {
         return new JsonWriter("", false).write(value);
     }
 
-    /// On several lines with this indentation, like Go's `json.MarshalIndent`.
+    /// Serializes a tree on several lines with this indentation, like Go's `json.MarshalIndent`.
     public static String prettyPrint(@Nullable Object value, String indentation) {
         return new JsonWriter(indentation, true).write(value);
     }

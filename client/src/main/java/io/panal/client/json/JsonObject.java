@@ -6,16 +6,16 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A JSON object with accessors that return defaults for missing parts.
+/// A mutable JSON object whose accessors take dotted paths and return defaults for missing fields.
 ///
-/// @param map its members in order; changing it changes the object
+/// @param map the backing map of fields, in order; changes write through
 public record JsonObject(Map<String, @Nullable Object> map) {
-    /// An empty object.
+    /// Returns a new, mutable object without fields.
     public static JsonObject empty() {
         return new JsonObject(new LinkedHashMap<>());
     }
 
-    /// The value as an object; an empty one if it is not an object.
+    /// Wraps a map without copying; returns a new empty object for any other value.
     public static JsonObject of(@Nullable Object value) {
         return value instanceof Map<?, ?> map ? new JsonObject(castMap(map)) : empty();
     }
@@ -25,7 +25,7 @@ public record JsonObject(Map<String, @Nullable Object> map) {
         return (Map<String, @Nullable Object>) map;
     }
 
-    /// The objects in a list; empty if the value is not a list.
+    /// Wraps each element of a list as an object; returns an empty list for any other value.
     public static List<JsonObject> list(@Nullable Object value) {
         var list = new ArrayList<JsonObject>();
         if (value instanceof List<?> elements) {
@@ -36,7 +36,7 @@ public record JsonObject(Map<String, @Nullable Object> map) {
         return list;
     }
 
-    /// The same members, which may be changed apart from these.
+    /// Returns a deep copy that can be changed independently.
     public JsonObject copy() {
         return of(copy(map));
     }
@@ -57,7 +57,7 @@ public record JsonObject(Map<String, @Nullable Object> map) {
         };
     }
 
-    /// The member at a path such as `Spec.Mode.Replicated`.
+    /// Returns the value at a dotted path such as `Spec.Mode.Replicated`; null if missing.
     public @Nullable Object at(String path) {
         Map<String, @Nullable Object> current = map;
         int from = 0;
@@ -74,40 +74,43 @@ public record JsonObject(Map<String, @Nullable Object> map) {
         }
     }
 
+    /// Returns whether a dotted path has a non-null value.
     public boolean has(String path) {
         return at(path) != null;
     }
 
-    /// The object at a path; a new, separate one if it is missing.
+    /// Returns the nested object at a path, sharing the data. If missing, returns a new empty object that is not
+    /// attached.
     public JsonObject tree(String path) {
         return of(at(path));
     }
 
-    /// The list of objects at a path.
+    /// Returns the objects in the array at a path; empty if missing.
     public List<JsonObject> trees(String path) {
         return list(at(path));
     }
 
-    /// The text at a path; empty if it is missing.
+    /// Returns the string at a path; an empty string if missing or of another type.
     public String text(String path) {
         return at(path) instanceof String text ? text : "";
     }
 
-    /// The whole number at a path; zero if it is missing.
+    /// Returns the number at a path as a `long`; zero if missing.
     public long number(String path) {
         return at(path) instanceof Number number ? number.longValue() : 0;
     }
 
-    /// The number at a path; zero if it is missing.
+    /// Returns the number at a path as a `double`; zero if missing.
     public double decimal(String path) {
         return at(path) instanceof Number number ? number.doubleValue() : 0;
     }
 
+    /// Returns whether the value at a path is the boolean `true`; false if missing.
     public boolean isTrue(String path) {
         return Boolean.TRUE.equals(at(path));
     }
 
-    /// The texts in the list at a path.
+    /// Returns the elements of the array at a path as strings; empty if missing.
     public List<String> texts(String path) {
         var texts = new ArrayList<String>();
         if (at(path) instanceof List<?> elements) {
@@ -118,7 +121,7 @@ public record JsonObject(Map<String, @Nullable Object> map) {
         return texts;
     }
 
-    /// The text members of the object at a path, in order.
+    /// Returns a copy of the object at a path as an ordered map of strings; empty if missing.
     public Map<String, String> strings(String path) {
         var strings = new LinkedHashMap<String, String>();
         for (Map.Entry<String, @Nullable Object> entry : tree(path).map.entrySet()) {
@@ -127,13 +130,13 @@ public record JsonObject(Map<String, @Nullable Object> map) {
         return strings;
     }
 
-    /// Sets a member.
+    /// Sets a field of this object, and returns this object. The name is not a dotted path.
     public JsonObject put(String name, @Nullable Object value) {
         map.put(name, value instanceof JsonObject tree ? tree.map : value);
         return this;
     }
 
-    /// The object at a path, created if it is missing.
+    /// Returns the nested object at a path, creating and attaching any missing objects.
     public JsonObject make(String path) {
         JsonObject current = this;
         for (String name : path.split("\\.", -1)) {

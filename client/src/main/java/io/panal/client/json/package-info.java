@@ -1,6 +1,6 @@
-/// JSON as trees of maps, lists, strings, numbers, booleans and nulls.
+/// Represents JSON as trees of maps, lists, strings, numbers, booleans and nulls.
 ///
-/// **Invariant:** objects keep their order; texts are escaped like Go's encoder does.
+/// **Invariant:** objects preserve field order, and strings are escaped as by Go's encoder.
 @NullMarked
 package io.panal.client.json;
 

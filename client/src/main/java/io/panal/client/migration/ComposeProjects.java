@@ -14,16 +14,19 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Holds the compose projects of this server's Docker, and the records of their moves.
+/// A snapshot of the compose projects in this server's Docker, with the migration record of each project whose
+/// move to Panal has begun.
 ///
-/// A record keeps what a stop erases: which containers ran, their ports and their restart policies. The labels of
-/// a container cannot change, so it is the label of an empty volume in Docker.
+/// A migration record preserves the state that stopping the project erases: which containers ran, with which ports
+/// and restart policies. Container labels are immutable, so the record is stored in a label of an empty Docker
+/// volume.
 ///
-/// @param containers all plain containers, as they are now
-/// @param records the records by project
+/// @param containers the current state of all containers outside swarm services
+/// @param records the migration records by project name
 record ComposeProjects(List<PlainContainer> containers, Map<String, JsonObject> records) {
     private static final String RECORD_PREFIX = "panal-migration.";
 
+    /// Reads the standalone containers and the compose projects' migration records from Docker.
     static ComposeProjects read(EngineClient docker) throws IOException {
         Map<String, JsonObject> records = new TreeMap<>();
         RequestPath path = RequestPath.of(Operation.VOLUME_LIST_LOCAL).filter("label", DockerService.LABEL);
@@ -38,6 +41,7 @@ record ComposeProjects(List<PlainContainer> containers, Map<String, JsonObject> 
         return new ComposeProjects(PlainContainer.list(docker), records);
     }
 
+    /// Returns the sorted names of all compose projects that have a container or a migration record.
     Set<String> names() {
         Set<String> names = new TreeSet<>(records.keySet());
         containers.forEach(container -> names.add(container.project()));
@@ -45,7 +49,7 @@ record ComposeProjects(List<PlainContainer> containers, Map<String, JsonObject> 
         return names;
     }
 
-    /// Returns whether the project's move has begun, and has not been undone.
+    /// Returns whether the project's move to Panal has begun, and has not been undone.
     boolean hasLeftDocker(String project) {
         return records.containsKey(project);
     }
@@ -60,7 +64,7 @@ record ComposeProjects(List<PlainContainer> containers, Map<String, JsonObject> 
                         .equals(withRecordedState(container).json().text("State.StartedAt")));
     }
 
-    /// Returns the containers of these projects as they were before the move.
+    /// Returns the projects' Docker containers, with the state that each container had before the move to Panal.
     List<PlainContainer> originals(Set<String> projects) {
         return containers.stream()
                 .filter(container -> projects.contains(container.project()))
@@ -68,6 +72,8 @@ record ComposeProjects(List<PlainContainer> containers, Map<String, JsonObject> 
                 .toList();
     }
 
+    /// Returns a copy of the container's description with the state, network settings and restart policy from the
+    /// migration record, if any.
     private PlainContainer withRecordedState(PlainContainer container) {
         JsonObject json = container.json().copy();
         for (JsonObject entry : recordOf(container.project()).trees("Containers")) {
@@ -79,11 +85,13 @@ record ComposeProjects(List<PlainContainer> containers, Map<String, JsonObject> 
         return new PlainContainer(json);
     }
 
+    /// Returns the project's migration record; an empty object if no move has begun.
     private JsonObject recordOf(String project) {
         return records.getOrDefault(project, JsonObject.empty());
     }
 
-    /// Returns the projects' volumes, also those of containers that were removed since the move.
+    /// Returns the names of the projects' volumes, including the volumes of containers that were removed from
+    /// Docker since the move.
     Set<String> volumes(Set<String> projects) {
         Set<String> volumes = new TreeSet<>();
         originals(projects).forEach(container -> volumes.addAll(container.volumes()));
@@ -101,7 +109,10 @@ record ComposeProjects(List<PlainContainer> containers, Map<String, JsonObject> 
                 .toList();
     }
 
-    /// Writes the project's record. Docker leaves an existing volume as it is, so the first record stays.
+    /// Saves the project's container states and volume names as a migration record, in a label of an empty Docker
+    /// volume.
+    ///
+    /// Idempotent: Docker leaves an existing volume unchanged, so the first record is kept.
     void writeRecord(EngineClient docker, String project) throws IOException {
         List<Object> entries = new ArrayList<>();
         for (PlainContainer container : originals(Set.of(project))) {
@@ -120,6 +131,7 @@ record ComposeProjects(List<PlainContainer> containers, Map<String, JsonObject> 
                 Map.of("Name", RECORD_PREFIX + project, "Labels", Map.of(DockerService.LABEL, text)));
     }
 
+    /// Removes the Docker volume that stores the project's migration record.
     static void removeRecord(EngineClient docker, String project) throws IOException {
         docker.delete(Operation.VOLUME_REMOVE_LOCAL, RECORD_PREFIX + project);
     }

@@ -12,20 +12,22 @@ import java.util.Set;
 ///
 /// @param request the body of `POST /containers/create`
 record ContainerPlan(PlainContainer original, JsonObject request) {
-    /// The label of a container that a move has created. Its value is the id of Docker's container.
+    /// The label that marks a Panal container as created by a migration. The value is the id of the original
+    /// Docker container.
     static final String ORIGIN_LABEL = "panal.migration.origin";
 
     private static final int SWARM_ID_LENGTH = 25;
 
-    /// Plans the container, and reports what differs afterwards.
+    /// Builds the request that recreates a Docker container in Panal, and adds differences and obstacles to
+    /// `findings`.
     ///
-    /// @param moving all containers of the move
-    /// @param renumbered the networks that have other addresses in Panal
+    /// @param moving all containers that migrate together
+    /// @param renumbered the names of the networks that get another subnet in Panal
     static ContainerPlan of(
             PlainContainer original, List<PlainContainer> moving, Set<String> renumbered, Findings findings) {
         JsonObject request = original.json().tree("Config").copy();
         request.put("HostConfig", original.json().tree("HostConfig").copy());
-        // Without a list, the image's entry point would return.
+        // Always send a list, even if empty: otherwise the image's entry point would apply again.
         request.put("Entrypoint", request.texts("Entrypoint"));
         request.make("Labels").put(ORIGIN_LABEL, original.id());
         var plan = new ContainerPlan(original, request);
@@ -40,7 +42,8 @@ record ContainerPlan(PlainContainer original, JsonObject request) {
         return request.tree("HostConfig");
     }
 
-    /// Names the source of each mount, also of anonymous volumes and of those from `volumes_from`.
+    /// Writes an explicit source for each volume and bind mount into the create request, including anonymous
+    /// volumes and mounts inherited through `volumes_from`.
     private void translateMounts(Findings findings) {
         List<String> binds = new ArrayList<>();
         for (JsonObject mount : original.mounts()) {
@@ -75,7 +78,8 @@ record ContainerPlan(PlainContainer original, JsonObject request) {
         hostConfig().put("Binds", binds).put("VolumesFrom", List.of());
     }
 
-    /// Refers to other containers by name, because their ids change.
+    /// Rewrites `container:ID` namespace modes to use container names, because ids change in the migration.
+    /// Reports an obstacle if the referenced container does not migrate.
     private void translateNamespaces(List<PlainContainer> moving, Findings findings) {
         for (String reference : original.namespaceOwners()) {
             Optional<PlainContainer> owner =
@@ -99,6 +103,8 @@ record ContainerPlan(PlainContainer original, JsonObject request) {
         }
     }
 
+    /// Copies the container's network endpoints into the create request. Drops the IP addresses on overlays, and
+    /// on networks that get another subnet in Panal.
     private void translateEndpoints(Set<String> renumbered, Findings findings) {
         for (String network : original.networks()) {
             JsonObject endpoint = original.endpoint(network).copy();
@@ -116,7 +122,8 @@ record ContainerPlan(PlainContainer original, JsonObject request) {
         }
     }
 
-    /// Writes the host ports that Docker has chosen into the request.
+    /// Writes the host ports that Docker allocated dynamically into the create request, so that the container
+    /// keeps the same ports in Panal.
     private void keepAllocatedPorts() {
         JsonObject bindings = hostConfig().tree("PortBindings");
         for (String port : bindings.map().keySet()) {
@@ -133,7 +140,8 @@ record ContainerPlan(PlainContainer original, JsonObject request) {
         }
     }
 
-    /// Returns the request without volumes, networks and other containers, for a container that never starts.
+    /// Returns the create request for the staging container, which never starts and only holds files during the
+    /// migration. The request omits volumes, networks and references to other containers.
     JsonObject stagingRequest() {
         JsonObject detached = request.copy().put("NetworkingConfig", Map.of()).put("MacAddress", "");
         detached.put("Labels", Map.of(Inventory.TEMPORARY_LABEL, original.project()));

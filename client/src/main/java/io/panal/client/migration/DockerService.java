@@ -22,15 +22,17 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// A service of Docker's swarm.
+/// A service of Docker's swarm, with the tasks.
 ///
-/// While it is stopped for a move, a label has what its specification and its tasks no longer say.
+/// While the service is stopped for a migration, a label preserves the information that the spec and the tasks no
+/// longer contain.
 ///
-/// @param object as the API lists it
+/// @param object the service's JSON, as listed by the API
 record DockerService(JsonObject object, List<JsonObject> tasks) {
     static final String LABEL = ExportedStack.MOVE_LABEL;
 
-    /// Unlike scaling to 0, a constraint that no node meets keeps the containers with their anonymous volumes.
+    /// The unsatisfiable constraint that stops a service. Unlike scaling to 0, the constraint keeps the containers
+    /// and the anonymous volumes.
     private static final String STOP_CONSTRAINT = "node.id==moved-to-panal";
 
     private static final int UPDATE_ATTEMPTS = 5;
@@ -49,6 +51,7 @@ record DockerService(JsonObject object, List<JsonObject> tasks) {
         return object.text("Spec.Name");
     }
 
+    /// Returns the prefix for messages about this service, such as `service shop_web`.
     String subject() {
         return "service " + name();
     }
@@ -57,7 +60,8 @@ record DockerService(JsonObject object, List<JsonObject> tasks) {
         return stackOf(object);
     }
 
-    /// A service outside any stack moves under its name.
+    /// Returns a service's stack, or the service's own name for a standalone service, which is migrated under that
+    /// name.
     static String stackOf(JsonObject service) {
         String stack = Stacks.of(service.strings("Spec.Labels"));
         return stack.isEmpty() ? service.text("Spec.Name") : stack;
@@ -75,6 +79,7 @@ record DockerService(JsonObject object, List<JsonObject> tasks) {
         return object.has("Spec.Mode.Global");
     }
 
+    /// Returns whether the service is not global and has at most one replica.
     boolean isSingle() {
         return !isGlobal() && replicas() <= 1;
     }
@@ -83,7 +88,8 @@ record DockerService(JsonObject object, List<JsonObject> tasks) {
         return tasks.stream().anyMatch(TaskWaits::hasProcess);
     }
 
-    /// Whether it runs once. Creating it in Panal, or changing it in Docker, would run it again.
+    /// Returns whether the service is a job or a finished one-off service. Creating such a service in Panal, or
+    /// updating the service in Docker, would run the job again.
     boolean isJob() {
         boolean hasEnded = ProgressState.countFinished(object, tasks) > 0
                 || (object.text("Spec.TaskTemplate.RestartPolicy.Condition").equals("none")
@@ -100,7 +106,7 @@ record DockerService(JsonObject object, List<JsonObject> tasks) {
         return object.number("Spec.Mode.Replicated.Replicas");
     }
 
-    /// They have gaps if Docker has scaled the service down.
+    /// Returns the slots with a task that should run. The numbers have gaps if Docker has scaled the service down.
     Set<Long> desiredSlots() {
         return tasks.stream()
                 .filter(task -> task.text("DesiredState").matches("ready|running"))
@@ -108,7 +114,7 @@ record DockerService(JsonObject object, List<JsonObject> tasks) {
                 .collect(Collectors.toSet());
     }
 
-    /// Whether a mount means this volume, in any slot.
+    /// Returns whether any mount resolves to this volume name, with templates expanded for any slot.
     boolean mayMount(String volume) {
         return SwarmVolumes.mountedVolumeNames(object.tree("Spec")).stream()
                 .map(source -> source.replaceAll("\\{\\{\\s*\\.Service\\.Name\\s*}}", name()))
@@ -118,17 +124,20 @@ record DockerService(JsonObject object, List<JsonObject> tasks) {
                 .anyMatch(volume::matches);
     }
 
+    /// Returns whether the service has the migration label, from the stop until a move back has completed.
     boolean isMarked() {
         return object.strings("Spec.Labels").containsKey(LABEL);
     }
 
+    /// Returns whether a migration has stopped this service in Docker.
     boolean isStopped() {
         return isMarked() && Placements.constraints(object.tree("Spec")).contains(STOP_CONSTRAINT);
     }
 
-    /// The newest task with a container in each slot. Those of a global service must still be desired.
+    /// Returns the newest task with a container in each slot. A global service's tasks must still be desired.
     ///
-    /// Of a slot that it gives up, Docker deletes the newest task and keeps the older ones, which have old files.
+    /// Abandoned slots are skipped: Docker deletes the newest task of such a slot and keeps older tasks, which
+    /// have stale files.
     List<JsonObject> latestTasks() {
         Map<String, JsonObject> latest = new TreeMap<>();
         Set<Long> slots = desiredSlots();
@@ -146,7 +155,7 @@ record DockerService(JsonObject object, List<JsonObject> tasks) {
         return JsonObject.of(Json.read(text.getBytes(StandardCharsets.UTF_8)));
     }
 
-    /// A copy of the specification as it was before the stop, with the ports that Docker has chosen.
+    /// Returns a copy of the spec from before the migration's stop, with the ports that Docker has assigned.
     JsonObject originalSpec() throws IOException {
         JsonObject spec = ChosenPorts.specWithAssignedPorts(object);
         if (isMarked()) {
@@ -157,7 +166,8 @@ record DockerService(JsonObject object, List<JsonObject> tasks) {
         return spec;
     }
 
-    /// The specification without tasks and ports.
+    /// Returns the spec that stops all tasks and releases the ports, with the original settings saved in the
+    /// migration label.
     JsonObject stoppedSpec(TaskLocations locations) throws IOException {
         JsonObject spec = addMoveLabel(originalSpec(), locations, "stop-first");
         spec.tree("EndpointSpec").map().remove("Ports");
@@ -165,7 +175,8 @@ record DockerService(JsonObject object, List<JsonObject> tasks) {
         return spec;
     }
 
-    /// Adds the label, and makes the update replace all tasks at once without ever rolling back.
+    /// Saves the task locations, ports and update config in a spec's migration label, and makes the update replace
+    /// all tasks at once, without rollback.
     static JsonObject addMoveLabel(JsonObject spec, TaskLocations locations, String order) {
         JsonObject mark = locations
                 .toJson()
@@ -175,9 +186,10 @@ record DockerService(JsonObject object, List<JsonObject> tasks) {
         return spec.put("UpdateConfig", Map.of("Parallelism", 0L, "Order", order, "FailureAction", "continue"));
     }
 
-    /// Docker raises the version for each step of an update, so only a changed specification is a conflict.
+    /// Updates the service's spec in Docker, retrying on a version conflict. Docker raises the version at each
+    /// step of a rolling update, so only a changed spec counts as a real conflict.
     ///
-    /// @return the service afterwards
+    /// @return the service after the update
     DockerService update(EngineClient docker, JsonObject spec) throws IOException {
         for (int attempt = 1; ; attempt++) {
             JsonObject now = docker.get(Operation.SERVICE_INSPECT, id());

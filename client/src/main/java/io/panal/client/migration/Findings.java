@@ -8,10 +8,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// What a plan tells its reader.
+/// Collects the blocking errors and the notes that migration planning reports to the user.
 ///
-/// @param obstacles each says what cannot move, why, and what to do
-/// @param notes what will be different afterwards
+/// @param obstacles the errors, each with the object that cannot move, the reason and the remedy
+/// @param notes the differences to expect after the migration
 record Findings(Set<String> obstacles, Set<String> notes) {
     Findings() {
         this(new LinkedHashSet<>(), new LinkedHashSet<>());
@@ -25,7 +25,8 @@ record Findings(Set<String> obstacles, Set<String> notes) {
         notes.add(subject + ": " + text);
     }
 
-    /// Adds what a move would lose: as obstacles, or only as notes if the move is forced.
+    /// Adds the findings about connections or data that a migration would lose. With `--force`, the obstacles
+    /// among `losses` become notes and do not block the migration.
     void addLosses(Findings losses, boolean isForced) {
         notes.addAll(losses.notes());
         if (isForced) {
@@ -35,7 +36,8 @@ record Findings(Set<String> obstacles, Set<String> notes) {
         }
     }
 
-    /// Returns the lines that a plan prints below the move that has these losses.
+    /// Formats these findings as the lines below a move command in the migration plan: "needs --force for" for
+    /// each obstacle, and "affects" for each note.
     List<String> describeAsLosses() {
         return Stream.concat(
                         obstacles.stream().map("    needs --force for "::concat),

@@ -13,10 +13,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Brings the images of Docker's services to this manager of Panal, from which other nodes get them.
+/// Pulls or copies the images of Docker's services to this Panal manager, which then serves the images to the
+/// other nodes.
 record ImageCopies(MigrationSwarms swarms) {
     static final String TAR_CONTENT_TYPE = "Content-Type: application/x-tar\r\n";
 
+    /// The place from which Panal can get an image: already in Panal, the registry, this server's Docker, or
+    /// nowhere.
     enum Source {
         PANAL,
         REGISTRY,
@@ -36,14 +39,15 @@ record ImageCopies(MigrationSwarms swarms) {
         }
     }
 
-    /// Docker's classic store does not keep the documents that a digest covers, so a copy needs another name.
+    /// Returns the name for an image's copy: a digest becomes a `moved-` tag, because Docker's classic store does
+    /// not keep the manifests that the digest covers.
     private static String alias(String image) {
         return ImageNames.hasDigest(image)
                 ? ImageNames.repository(image) + ":moved-" + image.replaceFirst(".*:(.{12}).*", "$1")
                 : image;
     }
 
-    /// The name under which Panal runs the image.
+    /// Returns the reference under which Panal runs an image: the original, or the alias and digest of the copy.
     String nameInPanal(String image) throws IOException {
         if (find(swarms.panal(), image).isPresent()) {
             return image;
@@ -58,7 +62,8 @@ record ImageCopies(MigrationSwarms swarms) {
         return found.isPresent() ? found : find(swarms.docker(), alias(image));
     }
 
-    /// A tag may have been built again since its import. If a registry has it, that decides in both swarms.
+    /// Records an obstacle if a tag names different images in Docker and Panal, as after a rebuild since the
+    /// import. A tag in a registry is accepted, because the registry is authoritative for both swarms.
     void requireSame(String image, Findings findings) throws IOException {
         if (ImageNames.hasDigest(image)) {
             return;
@@ -69,7 +74,7 @@ record ImageCopies(MigrationSwarms swarms) {
             return;
         }
         try {
-            // Panal would answer with its copy.
+            // Query through Docker, because Panal would respond with the local copy.
             swarms.docker().get(RequestPath.of(Operation.REGISTRY_INSPECT, image), swarms.registryAuthHeader(image));
         } catch (RefusedException _) {
             findings.addObstacle(
@@ -79,7 +84,8 @@ record ImageCopies(MigrationSwarms swarms) {
         }
     }
 
-    /// Docker's two stores give one image different ids.
+    /// Returns the layers and config fields by which images are compared, because Docker's two image stores give
+    /// the same image different IDs.
     private static List<List<String>> comparableFields(JsonObject image) {
         return Stream.of("RootFS.Layers", "Config.Env", "Config.Entrypoint", "Config.Cmd")
                 .map(image::texts)
@@ -128,7 +134,10 @@ record ImageCopies(MigrationSwarms swarms) {
         copyAs(id, image);
     }
 
-    /// Chooses Panal's name for an image of Docker: the reference, if that means no other image in either engine.
+    /// Chooses the name under which a Docker image is copied to Panal.
+    ///
+    /// Keeps `reference` if that is a tag that still points to the image in Docker, and to no different image in
+    /// Panal. Otherwise returns an alias derived from the image id.
     String chooseName(String reference, JsonObject image) throws IOException {
         boolean isTag = !ImageNames.hasDigest(reference) && !reference.matches("(sha256:)?[0-9a-f]{12,}");
         boolean isCurrent = find(swarms.docker(), reference)
@@ -142,7 +151,8 @@ record ImageCopies(MigrationSwarms swarms) {
                 : alias(ImageNames.repository(reference) + "@" + image.text("Id"));
     }
 
-    /// Copies Docker's image of this id, and tags the copy for the reference `image`.
+    /// Streams the image with this id from Docker to Panal, and tags the copy as `image`, or with an alias if that
+    /// reference has a digest.
     void copyAs(String id, String image) throws IOException {
         String loaded;
         try (InputStream archive = swarms.docker().stream(RequestPath.of(Operation.IMAGE_GET, id))) {
@@ -157,9 +167,10 @@ record ImageCopies(MigrationSwarms swarms) {
         }
     }
 
-    /// Reads a daemon's progress to its end, and closes it.
+    /// Reads a daemon's JSON progress stream to the end, and closes the stream.
     ///
-    /// @return its last line of text
+    /// @return the last line of text
+    /// @throws IOException if the stream reports an error
     static String await(InputStream progress) throws IOException {
         String last = "";
         try (progress;

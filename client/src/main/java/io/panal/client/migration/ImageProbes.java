@@ -13,14 +13,17 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// Has Panal's nodes fetch the images before the stop, and proves that each service has a node.
+/// Pre-pulls images on Panal's nodes before Docker's services stop, and verifies that each service has an eligible
+/// node.
 ///
-/// For each image and placement there is a global job whose command does not exist, so nothing of the image runs.
+/// Each combination of image and placement gets a global job with a nonexistent command, so no code of the image
+/// runs.
 final class ImageProbes {
-    /// A job without a task after this time has no node.
+    /// The time after which a probe job without a scheduled task is assumed to have no eligible node.
     private static final Duration SCHEDULING_DELAY = Duration.ofSeconds(3);
 
-    /// A busy node may be too late to offer its copy of an image, and a task would be tried again too.
+    /// The number of attempts to pull the images. A busy node may offer a local image too late, and a real task
+    /// would be retried too.
     private static final int ATTEMPTS = 3;
 
     private final MigrationSwarms swarms;
@@ -33,7 +36,9 @@ final class ImageProbes {
         this.panal = panal;
     }
 
-    /// @throws CommandFailure if a service has no node, or a node does not get its image
+    /// Pulls the images of the planned services on all eligible nodes, retrying if an image is missing.
+    ///
+    /// @throws CommandFailure if a service has no eligible node, or a node cannot get the image
     static void run(MigrationSwarms swarms, Inventory panal, List<ServicePlan> plans, Duration timeout)
             throws CommandFailure, IOException {
         for (int attempt = 1; ; attempt++) {
@@ -96,7 +101,7 @@ final class ImageProbes {
                         plan.service().subject(), "its nodes have not fetched its image in time: raise --timeout"));
     }
 
-    /// @return whether the probe is over
+    /// Records an obstacle if a probe job has no node or no image, and returns whether the probe has finished.
     private boolean evaluateProbe(ServicePlan plan, List<JsonObject> tasks, Duration began) {
         String subject = plan.service().subject();
         if (tasks.isEmpty() && swarms.hasPassed(began, SCHEDULING_DELAY)) {

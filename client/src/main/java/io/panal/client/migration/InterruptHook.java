@@ -1,6 +1,6 @@
 package io.panal.client.migration;
 
-/// Runs an action if the user ends the program while this is open.
+/// Runs an action if the program is terminated, such as by Ctrl-C, before this hook is closed.
 final class InterruptHook implements AutoCloseable {
     private volatile boolean isOpen = true;
 

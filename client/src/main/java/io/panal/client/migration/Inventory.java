@@ -14,10 +14,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// The objects of one swarm, by their names.
+/// A snapshot of the objects of one swarm, keyed by name.
 ///
-/// @param tasks by their service's id
-/// @param networkNames by id, also of `host` and `bridge` if services use them
+/// @param tasks the tasks by service ID
+/// @param networkNames the network names by ID, including `host` and `bridge` if used by a service
 record Inventory(
         JsonObject swarm,
         List<JsonObject> nodes,
@@ -27,7 +27,7 @@ record Inventory(
         Map<String, String> networkNames,
         Map<String, JsonObject> secrets,
         Map<String, JsonObject> configs) {
-    /// The label of the services and containers that these commands create for a moment.
+    /// The label of the short-lived helper services and containers that migration commands create.
     static final String TEMPORARY_LABEL = "panal.migration.temporary";
 
     static Inventory read(EngineClient engine) throws IOException {
@@ -57,7 +57,8 @@ record Inventory(
                 byName(engine.list(Operation.CONFIG_LIST), "Spec.Name"));
     }
 
-    /// Inspects one object, which the engine may lack.
+    /// Inspects an object, such as a container or network, by name or id. Returns empty if the engine responds
+    /// with 404.
     static Optional<JsonObject> find(EngineClient engine, Operation inspect, String name) throws IOException {
         try {
             return Optional.of(engine.get(inspect, name));
@@ -75,13 +76,14 @@ record Inventory(
         return named;
     }
 
-    /// Older clients write the networks beside the task template.
+    /// Returns a spec's network attachments, from the task template or from the top-level field that older clients
+    /// use.
     static List<JsonObject> attachments(JsonObject spec) {
         List<JsonObject> ofTask = spec.trees("TaskTemplate.Networks");
         return ofTask.isEmpty() ? spec.trees("Networks") : ofTask;
     }
 
-    /// As the services write them.
+    /// Returns the names of all volumes that services mount, with template placeholders unexpanded.
     Set<String> volumeNames() {
         return services.values().stream()
                 .flatMap(service -> SwarmVolumes.mountedVolumeNames(service.tree("Spec")).stream())
@@ -92,7 +94,7 @@ record Inventory(
         return networkNames.getOrDefault(attachment.text("Target"), "");
     }
 
-    /// Empty for a node that was removed.
+    /// Returns a node's hostname, or an empty string for a removed node.
     String hostname(String nodeId) {
         return nodes.stream()
                 .filter(node -> node.text("ID").equals(nodeId))
@@ -105,7 +107,7 @@ record Inventory(
         return node.text("Description.Hostname");
     }
 
-    /// The ready node of this name; empty if there is none, or several.
+    /// Returns the ready node with this hostname; empty if there is no such node, or several.
     Optional<JsonObject> readyNode(String hostname) {
         List<JsonObject> named = nodes.stream()
                 .filter(node -> isReady(node) && hostnameOf(node).equals(hostname))
@@ -117,7 +119,7 @@ record Inventory(
         return node.text("Status.State").equals("ready");
     }
 
-    /// Also removes those that a killed command has left.
+    /// Removes all temporary helper services, including leftovers of a killed command.
     static void removeTemporary(EngineClient engine) throws IOException {
         for (JsonObject service :
                 engine.list(RequestPath.of(Operation.SERVICE_LIST).filter("label", TEMPORARY_LABEL))) {

@@ -4,9 +4,9 @@ import io.panal.core.text.ImageNames;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Lists the well-known programs that act on other workloads through the Engine API.
+/// The well-known programs, such as Traefik and Watchtower, that act on other workloads through the Engine API.
 ///
-/// They are recognised by their images, because they may reach the socket through a proxy.
+/// A program is recognised by image name, because access to the engine's socket may pass through a proxy.
 enum KnownController {
     SWARM_CRONJOB("swarm-cronjob", "swarm\\.cronjob\\..*"),
     OFELIA("ofelia|chadburn", "(ofelia|chadburn)\\..*"),
@@ -25,6 +25,7 @@ enum KnownController {
         this.labelPattern = labelPattern;
     }
 
+    /// Identifies the controller program that a workload runs, by image name; empty for an unknown image.
     static Optional<KnownController> recognize(Workload workload) {
         String program = ImageNames.repository(workload.image()).replaceFirst(".*/", "");
         return Stream.of(values())
@@ -32,11 +33,13 @@ enum KnownController {
                 .findFirst();
     }
 
+    /// Returns whether the target has a label that configures this program, such as `traefik.*`.
     boolean hasLabelOn(Workload target) {
         return target.labels().stream().anyMatch(key -> key.matches(labelPattern));
     }
 
-    /// Returns whether this program acts on the target. The two updaters need no label for that.
+    /// Returns whether this program acts on the target, judging by the target's labels. The image updaters need no
+    /// label: Shepherd acts on all active services, and Watchtower on all running containers.
     boolean controls(Workload target) {
         boolean isUpdated = this == (target.isService() ? SHEPHERD : WATCHTOWER) && target.isActive();
         return isUpdated || hasLabelOn(target);

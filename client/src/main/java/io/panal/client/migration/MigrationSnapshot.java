@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Both swarms and Docker's volumes, at one moment.
+/// A snapshot of Docker's swarm, Panal's swarm and Docker's volumes, from which a migration is planned.
 record MigrationSnapshot(Inventory docker, Inventory panal, Listing volumes) {
     static MigrationSnapshot read(MigrationSwarms swarms) throws IOException {
         return new MigrationSnapshot(
@@ -39,15 +39,18 @@ record MigrationSnapshot(Inventory docker, Inventory panal, Listing volumes) {
                 .toList();
     }
 
+    /// Finds the nodes and local volumes of a Docker service, discarding notes and obstacles.
     TaskLocations locationsOf(DockerService service) throws IOException {
         return TaskLocations.of(service, docker, volumes, new Findings());
     }
 
+    /// Returns whether the service is already migrated: stopped in Docker, and present in Panal.
     boolean isMoved(DockerService service) {
         return service.isStopped() && panal.services().containsKey(service.name());
     }
 
-    /// The groups by overlays and volumes.
+    /// Groups Docker's stacks by shared overlay networks and volumes. Considers only the services that match the
+    /// predicate, and no jobs.
     List<StackGroup> stackGroups(Predicate<DockerService> isIncluded) {
         return StackGroup.of(
                 services().stream()
@@ -56,6 +59,7 @@ record MigrationSnapshot(Inventory docker, Inventory panal, Listing volumes) {
                 service -> Stream.concat(overlays(service), volumesOf(service)));
     }
 
+    /// Returns the service's overlay networks, each as `network NAME`.
     private Stream<String> overlays(DockerService service) {
         return Inventory.attachments(service.object().tree("Spec")).stream()
                 .map(docker::networkName)
@@ -63,12 +67,15 @@ record MigrationSnapshot(Inventory docker, Inventory panal, Listing volumes) {
                 .map("network "::concat);
     }
 
+    /// Returns the named volumes that the service could share with other services, each as `volume NAME`.
     static Stream<String> volumesOf(DockerService service) {
         return SwarmVolumes.mountedVolumeNames(service.object().tree("Spec")).stream()
                 .filter(name -> !name.contains(".Service."))
                 .map("volume "::concat);
     }
 
+    /// Records an obstacle if migrating `stacks` would separate stacks that share a network or a volume.
+    ///
     /// @param isInSourceSwarm whether a service is in the swarm that the stacks leave
     void requireWholeGroups(Set<String> stacks, Predicate<DockerService> isInSourceSwarm, Findings findings) {
         for (StackGroup group : stackGroups(isInSourceSwarm.or(service -> stacks.contains(service.stack())))) {
@@ -81,12 +88,15 @@ record MigrationSnapshot(Inventory docker, Inventory panal, Listing volumes) {
         }
     }
 
+    /// Checks every ready Docker node with [#requireNode].
     void requireAllNodes(Findings findings) {
         docker.nodes().stream()
                 .filter(Inventory::isReady)
                 .forEach(node -> requireNode(Inventory.hostnameOf(node), findings));
     }
 
+    /// Records an obstacle unless the host is a ready node in both swarms, and Panal can list Docker's volumes
+    /// there.
     void requireNode(String hostname, Findings findings) {
         String subject = "node " + hostname;
         if (docker.readyNode(hostname).isEmpty()) {

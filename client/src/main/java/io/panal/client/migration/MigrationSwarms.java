@@ -15,18 +15,19 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Docker's swarm and Panal's, seen from a server that is a manager in both. Compose projects need no swarm.
+/// The clients for Docker and Panal on the same server during a migration. To migrate stacks, the server must be a
+/// manager in both swarms; compose projects need no swarm.
 ///
 /// @param session the session with Panal
-/// @param configuration the directory with the docker client's logins
+/// @param configuration the directory with the docker client's registry credentials
 public record MigrationSwarms(
         ClientSession session, EngineClient panal, EngineClient docker, DaemonAddress dockerAddress, Path configuration)
         implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
-    /// Connects to both daemons.
+    /// Connects to Docker's daemon at `address` and to the session's Panal daemon.
     ///
-    /// @throws CommandFailure unless one daemon is Docker's, and the other is Panal's
+    /// @throws CommandFailure unless the first daemon is Docker and the second is Panal
     public static MigrationSwarms open(ClientSession session, DaemonAddress address, Path configuration)
             throws CommandFailure, IOException {
         var docker = new EngineClient(() -> new HttpConnection(address), "");
@@ -51,7 +52,10 @@ public record MigrationSwarms(
         return isManager(docker);
     }
 
-    /// Fails unless this server is a manager of Panal's swarm, which stacks need and compose projects do not.
+    /// Checks that this server is a manager of Panal's swarm, which is required for migrating stacks but not
+    /// compose projects.
+    ///
+    /// @throws CommandFailure if the server is not a manager
     public void requirePanalSwarm() throws CommandFailure, IOException {
         if (!isManager(panal)) {
             throw CommandFailure.because("this server is no manager of a Panal swarm: create one beside Docker's with\n"
@@ -68,7 +72,9 @@ public record MigrationSwarms(
         session.out().flush();
     }
 
-    /// Waits before the next look.
+    /// Sleeps for one poll interval.
+    ///
+    /// @throws CommandFailure if the thread is interrupted
     void pause() throws CommandFailure {
         try {
             session.pause(POLL_INTERVAL);
@@ -78,16 +84,19 @@ public record MigrationSwarms(
         }
     }
 
+    /// Returns whether `period` has elapsed after `since`, a reading of the session's monotonic clock.
     boolean hasPassed(Duration since, Duration period) {
         return session.monotonicTime().minus(since).compareTo(period) >= 0;
     }
 
-    /// The header with the login for an image's registry.
+    /// Returns the HTTP header with the stored credentials for an image's registry.
     String registryAuthHeader(String image) throws IOException {
         return RegistryLogin.header(configuration, image);
     }
 
-    /// @return the failures
+    /// Hands volumes over between Docker and Panal, and prints a line for each volume that changed owner.
+    ///
+    /// @return an error message for each volume that failed; empty on success
     List<String> carry(List<Carry> carries) throws IOException {
         List<String> failures = new ArrayList<>();
         for (DockerVolumes.Outcome outcome :

@@ -5,9 +5,9 @@ import java.util.Collections;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// What `stack move` was asked for.
+/// The arguments of `stack move`.
 ///
-/// @param omitted services that stop in Docker, and do not start in Panal
+/// @param omitted the services that stop in Docker, but do not start in Panal
 /// @param timeout the limit of each wait
 public record MoveRequest(Set<String> stacks, Set<String> omitted, boolean isForced, Duration timeout) {
     public MoveRequest {

@@ -19,14 +19,17 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The way back: removes the services from Panal, carries their volumes, and starts Docker's services again.
+/// Reverts a migration (`stack move --back`): removes the services from Panal, hands the volumes back, and
+/// restarts Docker's services.
 public final class MoveToDocker {
     private final MigrationSwarms swarms;
     private final MoveRequest request;
     private final Findings findings = new Findings();
 
+    /// A Docker service to restart, with the current locations of the tasks and volumes.
     private record ReturningService(DockerService service, TaskLocations locations) {}
 
+    /// Prepares the move of the requested stacks back to Docker, without changing anything.
     public MoveToDocker(MigrationSwarms swarms, MoveRequest request) {
         this.swarms = swarms;
         this.request = request;
@@ -37,6 +40,10 @@ public final class MoveToDocker {
                 .filter(service -> request.stacks().contains(DockerService.stackOf(service)));
     }
 
+    /// Moves the stacks back to Docker. Unless forced, first checks that the services are unchanged in Panal and
+    /// can be stopped.
+    ///
+    /// @throws CommandFailure if a check fails, or the move is incomplete
     public void run() throws CommandFailure, IOException {
         MigrationSnapshot survey = MigrationSnapshot.read(swarms);
         findings.addLosses(
@@ -49,7 +56,7 @@ public final class MoveToDocker {
         undo();
     }
 
-    /// Goes back without asking what has changed in Panal.
+    /// Moves the stacks back to Docker, without checking for changes made in Panal.
     void undo() throws CommandFailure, IOException {
         MigrationSnapshot survey = MigrationSnapshot.read(swarms);
         List<JsonObject> pins = SwarmVolumes.list(swarms.panal()).orElse(List.of());
@@ -82,7 +89,8 @@ public final class MoveToDocker {
         swarms.printLine("Moved back to Docker: %s.".formatted(request.stackNames()));
     }
 
-    /// An older program may not understand the files of a newer one.
+    /// Records an obstacle if a service was created or updated in Panal after the move. Docker would run the older
+    /// program, which may be unable to read the newer files.
     private void requireUnchanged(JsonObject service, MigrationSnapshot survey) {
         String name = service.text("Spec.Name");
         if (service.has("PreviousSpec") || !survey.docker().services().containsKey(name)) {
@@ -93,7 +101,8 @@ public final class MoveToDocker {
         }
     }
 
-    /// Tasks outlive their daemon, so Docker's would write beside them.
+    /// Records an obstacle if a service has a task on a node that is down in Panal. Tasks outlive the daemon, so
+    /// Docker's task would become a second writer.
     private void requireStoppable(JsonObject service, Inventory panal) {
         panal.tasks().getOrDefault(service.text("ID"), List.of()).stream()
                 .filter(TaskWaits::hasProcess)
@@ -106,7 +115,8 @@ public final class MoveToDocker {
                                 .formatted(hostname)));
     }
 
-    /// Panal may have moved a volume, or created one that Docker never had.
+    /// Returns a service's saved locations, updated from Panal's pinned volumes, and records conflicts. Panal may
+    /// have moved a volume, or created a volume that Docker never had.
     private TaskLocations locateVolumes(DockerService service, List<JsonObject> pins, MigrationSnapshot survey) throws IOException {
         TaskLocations previous = TaskLocations.fromJson(service.readMoveLabel());
         List<String> named = SwarmVolumes.mountedVolumeNames(service.originalSpec());
@@ -141,7 +151,8 @@ public final class MoveToDocker {
         return held.findIn(listing).filter(found -> found.state() == state).isPresent();
     }
 
-    /// Panal forgets the node of a volume that it hands back, so a repeated command needs it in the label.
+    /// Writes the current volume locations into each stopped service's migration label. Panal forgets the node of
+    /// a returned volume, so a repeated command depends on the label.
     private List<ReturningService> saveLocations(List<ReturningService> services) throws IOException {
         List<ReturningService> recorded = new ArrayList<>();
         for (ReturningService next : services) {
@@ -154,7 +165,8 @@ public final class MoveToDocker {
         return recorded;
     }
 
-    /// Also waits for what an interrupted command has stopped, in either swarm.
+    /// Removes the stacks' services from Panal, and waits for the tasks to end. Also waits for tasks that an
+    /// interrupted command has stopped, in either swarm.
     private void stop(MigrationSnapshot survey, List<ReturningService> services) throws CommandFailure, IOException {
         Inventory.removeTemporary(swarms.panal());
         for (JsonObject service : servicesInPanal(survey, request).toList()) {
@@ -177,7 +189,8 @@ public final class MoveToDocker {
         }
     }
 
-    /// Where Docker is ready, the server is on, and tasks run even if Panal's daemon has ended.
+    /// Returns whether a task of a removed service may still run in Panal. Unless forced, a node that is ready in
+    /// Docker counts too, because the server is on and tasks outlive Panal's daemon.
     private boolean hasEndingTasks(MigrationSnapshot survey) throws IOException {
         List<JsonObject> tasks = swarms.panal().list(Operation.TASK_LIST);
         Set<String> services = swarms.panal().list(Operation.SERVICE_LIST).stream()
@@ -200,7 +213,8 @@ public final class MoveToDocker {
                 .filter(next -> next.service().isStopped())
                 .flatMap(next -> next.locations().volumes().stream())
                 .toList();
-        // A new task would not get an anonymous volume that has never left Docker. The detour gives it its name.
+        // A new task would not reuse an anonymous volume that never left Docker. A round trip through Panal gives
+        // the volume a name.
         List<TaskLocations.NodeVolume> nameless = volumes.stream()
                 .filter(held -> held.isAnonymous() && hasState(held, listing, DockerVolumes.State.FILLED))
                 .filter(held -> held.findIn(listing).filter(ListedVolume::isAnonymous).isPresent())
@@ -240,7 +254,8 @@ public final class MoveToDocker {
         }
     }
 
-    /// Docker does not know where a service's files are.
+    /// Returns the original spec with anonymous volumes named, and constrained to the nodes with the service's
+    /// files. Docker does not track where the files are.
     private JsonObject specWithPlacement(ReturningService returning, Inventory docker) throws IOException {
         JsonObject spec = returning.service().originalSpec();
         TaskLocations locations = returning.locations();

@@ -20,21 +20,29 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Collectors;
 
-/// Stops stacks in Docker, carries their volumes, and starts them in Panal. All slow work comes before the stop.
+/// Migrates stacks (`stack move`): stops the services in Docker, hands the volumes over, and starts the services
+/// in Panal. All slow work precedes the stop.
 public final class MoveToPanal {
     private final MigrationSwarms swarms;
     private final MoveRequest request;
     private final String deployment = UUID.randomUUID().toString();
 
-    /// @param services all that stop, or have stopped
-    /// @param starting those that Panal still lacks
+    /// The services that a migration affects.
+    ///
+    /// @param services all services that will stop, or have stopped, in Docker
+    /// @param starting the services that Panal still lacks
     private record Plan(MigrationSnapshot survey, List<DockerService> services, List<ServicePlan> starting) {}
 
+    /// Prepares the move of the requested stacks to Panal, without changing anything.
     public MoveToPanal(MigrationSwarms swarms, MoveRequest request) {
         this.swarms = swarms;
         this.request = request;
     }
 
+    /// Moves the stacks to Panal, and waits until the tasks run. If Panal rejects a volume or a service of a
+    /// freshly begun move, the move is reverted.
+    ///
+    /// @throws CommandFailure if a check fails, or the move is incomplete or reverted
     public void run() throws CommandFailure, IOException {
         Plan plan = prepare();
         List<String> failures;
@@ -49,7 +57,7 @@ public final class MoveToPanal {
             throw CommandFailure.because(failed.getMessage() + "\n" + incompleteMessage());
         }
         String reason = Findings.formatSection("The move has failed:", failures);
-        // Only what this command alone has begun is undone unasked.
+        // Revert automatically only if no earlier command had begun the move.
         if (plan.services().stream().anyMatch(DockerService::isStopped)
                 || MoveToDocker.servicesInPanal(plan.survey(), request).findAny().isPresent()) {
             throw CommandFailure.because(reason + "\n" + incompleteMessage());
@@ -59,7 +67,8 @@ public final class MoveToPanal {
         throw CommandFailure.because(reason + "\nThe stacks run in Docker again.");
     }
 
-    /// For a move by hand.
+    /// Stops the stacks in Docker and prints the commands that hand over the volumes, for a manual migration
+    /// (`--stop-only`).
     public void stopOnly() throws CommandFailure, IOException {
         MigrationSnapshot survey = MigrationSnapshot.read(swarms);
         var plan = new Plan(survey, nonJobServices(survey), List.of());
@@ -86,6 +95,7 @@ public final class MoveToPanal {
         }
     }
 
+    /// Finds the connections to workloads remaining in Docker that moving the requested stacks would break.
     private Findings findLosses(MigrationSnapshot survey) throws IOException {
         return new StackWorkloadSplitter(swarms, survey)
                 .splitDockerWorkloads(request.stacks(), request.omitted())
@@ -103,6 +113,7 @@ public final class MoveToPanal {
                 .toList();
     }
 
+    /// Validates the move and pre-pulls the images while Docker's services still run, then returns a fresh plan.
     private Plan prepare() throws CommandFailure, IOException {
         var findings = new Findings();
         Plan first = plan(findings);
@@ -160,7 +171,9 @@ public final class MoveToPanal {
         return new Plan(survey, nonJobServices(survey), plans);
     }
 
-    /// @return how many tasks must run in Panal afterwards, by service
+    /// Requests the stop of all planned services in Docker, in parallel.
+    ///
+    /// @return the number of tasks that must run in Panal afterwards, by service
     private Map<String, Long> stopInDocker(Plan plan) throws IOException {
         Map<String, Long> awaited = new TreeMap<>();
         List<ParallelRequests.EngineCall<DockerService>> stops = new ArrayList<>();
@@ -180,10 +193,12 @@ public final class MoveToPanal {
         return awaited;
     }
 
-    /// Each stack starts as soon as it has ended, with those that share its volumes: a slow one delays no other.
-    /// All wait for the omitted services, whose ports Panal's proxy may need.
+    /// Starts each stack in Panal once the stack has stopped in Docker, together with stacks that share volumes,
+    /// so that a slow stack delays no other.
     ///
-    /// @return what Panal has refused
+    /// All stacks wait for the omitted services, whose ports Panal's proxy may need.
+    ///
+    /// @return the messages about volumes and services that Panal has rejected
     private List<String> startWhenStopped(Plan plan) throws CommandFailure, IOException {
         List<StackGroup> waiting = new ArrayList<>(StackGroup.of(plan.services(), MigrationSnapshot::volumesOf));
         Duration began = swarms.session().monotonicTime();
@@ -238,6 +253,7 @@ public final class MoveToPanal {
                 .toList();
     }
 
+    /// Creates a service in Panal, and returns the error message if the service is definitely rejected.
     private Optional<String> create(EngineClient panal, ServicePlan plan, MigrationSnapshot survey) throws IOException {
         // A deployment is refused for an external volume that no task has created yet.
         RequestPath path = RequestPath.of(Operation.SERVICE_CREATE)

@@ -18,7 +18,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Plans and makes the copies of what services refer to. It never overwrites anything in Panal.
+/// Plans and copies the node labels, networks, configs, secrets and images of Docker's swarm to Panal. Never
+/// overwrites an object in Panal.
 final class ObjectCopier {
     private static final String VXLAN_IDS_OPTION = "com.docker.network.driver.overlay.vxlanid_list";
     private static final String CONFLICT_MESSAGE = "Panal has one of this name that differs in its %s: remove that one";
@@ -30,10 +31,14 @@ final class ObjectCopier {
     private final List<JsonObject> readableSecrets = new ArrayList<>();
     private final Map<String, String> secretContents = new TreeMap<>();
 
-    /// @param subject such as `network proxy`
+    /// The planned copy of one object.
+    ///
+    /// @param subject the object's kind and name, such as `network proxy`
     record Step(String subject, String detail, Action action) {}
 
+    /// The deferred request that copies one object to Panal.
     interface Action {
+        /// Creates or updates the object in Panal.
         void run() throws IOException;
     }
 
@@ -43,9 +48,9 @@ final class ObjectCopier {
         this.findings = findings;
     }
 
-    /// Only reads.
+    /// Plans the copies of node settings, networks, configs and secrets, without changing either swarm.
     ///
-    /// @param isNeeded chooses networks, configs and secrets by their subjects
+    /// @param isNeeded the filter for networks, configs and secrets, by subject such as `network proxy`
     static ObjectCopier plan(MigrationSwarms swarms, MigrationSnapshot survey, Predicate<String> isNeeded, Findings findings) throws IOException {
         var copies = new ObjectCopier(swarms, survey, findings);
         Inventory docker = survey.docker();
@@ -154,7 +159,8 @@ final class ObjectCopier {
         steps.add(new Step(subject, detail, () -> swarms.panal().post(Operation.NETWORK_CREATE, body.map())));
     }
 
-    /// What two networks must have in common. Each swarm numbers its tunnels itself.
+    /// Returns the settings that a network must have in both swarms. VXLAN IDs are excluded, because each swarm
+    /// allocates the IDs independently.
     private static JsonObject comparableSettings(JsonObject network) {
         Map<String, String> options = network.strings("Options");
         options.remove(VXLAN_IDS_OPTION);
@@ -228,7 +234,8 @@ final class ObjectCopier {
         }
     }
 
-    /// Also compares the secrets that both swarms have. A failure becomes an obstacle, and the other steps go on.
+    /// Runs the planned copies, and compares the secrets that both swarms have. A failure is recorded as an
+    /// obstacle, and the other steps continue.
     void run() throws CommandFailure, IOException {
         secretContents.putAll(SecretReader.read(swarms, readableSecrets));
         for (Map.Entry<String, String> content : secretContents.entrySet()) {

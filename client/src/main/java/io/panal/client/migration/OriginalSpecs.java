@@ -8,15 +8,18 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The specifications of a swarm's services; those that a move has stopped in Docker have their ports again.
+/// Reads the service specs of a swarm, restoring the ports of services that a migration has stopped in Docker.
 public final class OriginalSpecs {
     private OriginalSpecs() {}
 
+    /// Fetches all service specs. On Docker, a service stopped for a migration is returned with the spec from
+    /// before the stop.
     public static List<JsonObject> list(EngineClient engine) throws IOException {
         List<DockerService> services = engine.list(Operation.SERVICE_LIST).stream()
                 .map(service -> new DockerService(service, List.of()))
                 .toList();
-        // In Panal, which alone lists a swarm's volumes, a deployer could claim any port with the label.
+        // Trust the label only on Docker, recognized by the missing volume list: in Panal, a deployer could use
+        // the label to claim any port.
         boolean isTrusted = services.stream().anyMatch(DockerService::isStopped)
                 && SwarmVolumes.list(engine).isEmpty();
         List<JsonObject> specs = new ArrayList<>();

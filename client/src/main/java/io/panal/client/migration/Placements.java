@@ -31,7 +31,8 @@ final class Placements {
         return constraint.matches("(?i)\\s*node\\.(id|hostname)\\s*==.*");
     }
 
-    /// Allows only these nodes, if there are any. Constraints have no "or", so several exclude all others.
+    /// Restricts a spec to the nodes with these hostnames, unless the list is empty or a constraint already names
+    /// a node. Constraints have no OR, so several nodes are selected by excluding all others.
     static void confine(JsonObject spec, Collection<String> hostnames, Inventory swarm) {
         if (hostnames.isEmpty() || constraints(spec).stream().anyMatch(Placements::namesNode)) {
             return;
@@ -46,7 +47,7 @@ final class Placements {
         }
     }
 
-    /// Replaces Docker's id of a node by Panal's.
+    /// Replaces Docker's node ID in a constraint with the ID of Panal's node on the same server.
     static String translateNodeId(String constraint, Inventory docker, Inventory panal) {
         String id = constraint.replaceFirst("(?i)^\\s*node\\.id\\s*[=!]=", "").strip();
         return panal.readyNode(docker.hostname(id))

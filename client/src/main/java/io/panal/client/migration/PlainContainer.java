@@ -11,16 +11,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// Describes a container of either engine that belongs to no service.
+/// A standalone container in Docker or Panal, which belongs to no swarm service.
 ///
 /// @param json the response of `inspect`
 record PlainContainer(JsonObject json) {
     static final String PROJECT_LABEL = "com.docker.compose.project";
 
-    /// The members of `HostConfig` that can name another container.
+    /// The `HostConfig` fields that can join another container's namespace with `container:ID`.
     static final List<String> NAMESPACE_MODES = List.of("NetworkMode", "PidMode", "IpcMode");
 
-    /// Lists this server's containers by name, also the stopped ones.
+    /// Lists this server's standalone containers, running or stopped, sorted by name. Omits the migration's
+    /// temporary containers.
     static List<PlainContainer> list(EngineClient engine) throws IOException {
         List<PlainContainer> containers = new ArrayList<>();
         for (JsonObject summary :
@@ -43,6 +44,7 @@ record PlainContainer(JsonObject json) {
         return json.text("Name").replaceFirst("^/", "");
     }
 
+    /// Returns the phrase that identifies this container in messages, such as `container web`.
     String subject() {
         return "container " + name();
     }
@@ -51,9 +53,11 @@ record PlainContainer(JsonObject json) {
         return json.strings("Config.Labels").getOrDefault(key, "");
     }
 
-    /// Returns its compose project; empty for a container of `docker run` or `docker compose run`.
+    /// Returns the name of the container's compose project; empty for a container of `docker run` or
+    /// `docker compose run`.
     ///
-    /// The project's label alone does not tell, because a container inherits it from an image that compose built.
+    /// The project label alone is not sufficient, because a container inherits that label from an image that
+    /// compose built.
     String project() {
         return label("com.docker.compose.oneoff").equals("False") ? label(PROJECT_LABEL) : "";
     }
@@ -62,7 +66,7 @@ record PlainContainer(JsonObject json) {
         return json.isTrue("State.Running");
     }
 
-    /// Returns whether it runs and has passed its health check, if it has one.
+    /// Returns whether the container is running and passes the health check, if any.
     boolean isHealthy() {
         return json.text("State.Status").equals("running")
                 && json.text("State.Health.Status").matches("|none|healthy");
@@ -79,18 +83,19 @@ record PlainContainer(JsonObject json) {
                 .toList();
     }
 
-    /// Returns the names of its networks, without the predefined ones.
+    /// Returns the names of the container's networks, except predefined networks such as `bridge` and `host`.
     List<String> networks() {
         return json.tree("NetworkSettings.Networks").map().keySet().stream()
                 .filter(name -> !Workload.PREDEFINED_NETWORKS.contains(name))
                 .toList();
     }
 
+    /// Returns the container's endpoint settings on the named network.
     JsonObject endpoint(String network) {
         return JsonObject.of(json.tree("NetworkSettings.Networks").map().get(network));
     }
 
-    /// Returns the ids or names of the containers whose namespaces it joins.
+    /// Returns the ids or names of the containers whose network, PID or IPC namespace this container joins.
     List<String> namespaceOwners() {
         return NAMESPACE_MODES.stream()
                 .map(json.tree("HostConfig")::text)
@@ -103,15 +108,20 @@ record PlainContainer(JsonObject json) {
         return id().equals(idOrName) || name().equals(idOrName);
     }
 
+    /// Returns whether this container must start after `other`, because of `depends_on` or a joined namespace.
     boolean dependsOn(PlainContainer other) {
         return hasDependency(other, "") || namespaceOwners().stream().anyMatch(other::hasIdOrName);
     }
 
+    /// Returns whether this container depends on `other` with compose's condition `service_healthy`.
     boolean needsHealthOf(PlainContainer other) {
         return hasDependency(other, "service_healthy");
     }
 
-    /// Reads compose's label, whose entries look like `db:service_healthy:false`.
+    /// Returns whether this container's `depends_on` label names the compose service of `other`, within the same
+    /// project. The label's entries look like `db:service_healthy:false`.
+    ///
+    /// @param condition the required condition; empty for any
     private boolean hasDependency(PlainContainer other, String condition) {
         String prefix = other.label("com.docker.compose.service") + ":" + condition;
         return project().equals(other.project())

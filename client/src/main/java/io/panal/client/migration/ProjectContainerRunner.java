@@ -13,11 +13,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Stops and starts the containers of compose projects in either engine, in the order of their `depends_on`.
+/// Stops and starts the containers of compose projects in Docker or Panal, respecting `depends_on`.
 ///
-/// @param timeout the limit of each wait
+/// @param timeout the timeout of each wait for healthy containers
 record ProjectContainerRunner(MigrationSwarms swarms, EngineClient engine, Duration timeout) {
-    /// Groups containers so that each depends only on those of earlier groups.
+    /// Sorts containers into groups in start order, so that each container depends only on earlier groups.
+    /// Containers blocked by a dependency cycle form the last group.
     static List<List<PlainContainer>> orderByDependencies(List<PlainContainer> containers) {
         List<List<PlainContainer>> groups = new ArrayList<>();
         List<PlainContainer> waiting = new ArrayList<>(containers);
@@ -36,7 +37,8 @@ record ProjectContainerRunner(MigrationSwarms swarms, EngineClient engine, Durat
         return engine.isPanal() ? "Panal" : "Docker";
     }
 
-    /// Stops the containers, and clears their restart policies so that a reboot does not start them.
+    /// Stops the containers in reverse dependency order, and clears the restart policies so that a reboot starts
+    /// none of the containers.
     void stop(List<PlainContainer> containers) throws IOException {
         for (List<PlainContainer> group : orderByDependencies(containers).reversed()) {
             List<ParallelRequests.EngineCall<JsonObject>> stops = new ArrayList<>();
@@ -59,9 +61,11 @@ record ProjectContainerRunner(MigrationSwarms swarms, EngineClient engine, Durat
                 RequestPath.of(Operation.CONTAINER_UPDATE, container.name()), Map.of("RestartPolicy", policy.map()));
     }
 
-    /// Starts the containers that ran before the move, with their restart policies.
+    /// Restores the original restart policies, and starts the containers that ran before the migration, in
+    /// dependency order.
     ///
-    /// @param originals Docker's containers before the move; this engine's have the same names
+    /// @param originals Docker's containers as before the migration; the containers in this engine have the same
+    ///     names
     void start(List<PlainContainer> originals) throws CommandFailure, IOException {
         for (List<PlainContainer> group : orderByDependencies(originals)) {
             for (PlainContainer container : group) {
@@ -76,7 +80,10 @@ record ProjectContainerRunner(MigrationSwarms swarms, EngineClient engine, Durat
         }
     }
 
-    /// Waits until the containers that were healthy before the move have been healthy for a period.
+    /// Waits until all containers that were healthy before the migration have been continuously healthy for
+    /// `period`.
+    ///
+    /// @throws IOException if a container has exited, or is unhealthy after the timeout
     void awaitHealthy(List<PlainContainer> originals, Duration period) throws CommandFailure, IOException {
         Duration began = swarms.session().monotonicTime();
         Duration healthySince = began;
@@ -101,6 +108,8 @@ record ProjectContainerRunner(MigrationSwarms swarms, EngineClient engine, Durat
         }
     }
 
+    /// Returns the first container whose state is worse than before the migration: previously healthy and now not,
+    /// or previously starting and now stopped.
     private Optional<PlainContainer> findUnhealthy(List<PlainContainer> originals) throws IOException {
         for (PlainContainer original : originals) {
             PlainContainer current = inspect(original);
@@ -113,6 +122,7 @@ record ProjectContainerRunner(MigrationSwarms swarms, EngineClient engine, Durat
         return Optional.empty();
     }
 
+    /// Returns whether the container is running with the health status `starting`.
     private static boolean isStarting(PlainContainer container) {
         return container.isRunning()
                 && container.json().text("State.Health.Status").equals("starting");

@@ -8,13 +8,17 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Prints the plan for the compose projects of this server's Docker, and copies their images. It stops nothing.
+/// Implements `panal import` for the compose projects of this server's Docker: prints the migration plan and
+/// copies the images to Panal. Stops no container.
 public final class ProjectImport {
     private ProjectImport() {}
 
-    /// Imports all projects that have not moved.
+    /// Prints the migration plan for all compose projects still in Docker, copies the images to Panal, and has
+    /// Panal validate the containers' settings.
     ///
-    /// @throws CommandFailure if something cannot move, after all the rest was copied
+    /// @param isDry whether to print the plan only
+    /// @throws CommandFailure if Docker has no compose project, or something cannot be migrated; everything else
+    ///     is copied first
     public static void run(MigrationSwarms swarms, boolean isDry) throws CommandFailure, IOException {
         ProjectSurvey survey = ProjectSurvey.read(swarms);
         if (survey.docker().names().isEmpty()) {
@@ -63,7 +67,8 @@ public final class ProjectImport {
         swarms.printLine(isDry ? "Nothing was changed." : "Panal has the projects' images. Nothing was stopped.");
     }
 
-    /// Groups the projects that share a network, a volume or a namespace.
+    /// Groups the compose projects that must migrate together because of a shared network, volume or namespace.
+    /// Omits projects that have left Docker.
     private static List<Set<String>> groupProjects(ProjectSurvey survey) {
         List<Set<String>> groups = new ArrayList<>();
         for (String project : survey.docker().names()) {
@@ -80,6 +85,7 @@ public final class ProjectImport {
         return groups;
     }
 
+    /// Lists the networks, volumes and namespaces that the projects' containers use.
     private static List<String> listResources(ProjectSurvey survey, Set<String> projects) {
         return survey.docker().originals(projects).stream()
                 .flatMap(container -> Workload.ofContainer(container, survey.hostname()).resources().stream())

@@ -9,9 +9,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Moves compose projects back: stops them in Panal, carries their volumes, and starts Docker's containers again.
+/// Moves compose projects back to Docker: stops the containers in Panal, hands the volumes back, and restarts
+/// Docker's original containers.
 public record ProjectMoveToDocker(MigrationSwarms swarms, MoveRequest request) {
-    /// Goes back from a complete or an interrupted move, unless something would be lost.
+    /// Moves the compose projects back to Docker after a complete or interrupted migration.
+    ///
+    /// @throws CommandFailure if a check fails, something would be lost without `--force`, or the move back is
+    ///     incomplete
     public void run() throws CommandFailure, IOException {
         ProjectSurvey survey = ProjectSurvey.read(swarms);
         Set<String> projects = selectMoved(survey);
@@ -36,10 +40,13 @@ public record ProjectMoveToDocker(MigrationSwarms swarms, MoveRequest request) {
         undo();
     }
 
+    /// Returns the requested projects whose move to Panal has begun and has not been undone.
     private Set<String> selectMoved(ProjectSurvey survey) {
         return request.stacks().stream().filter(survey.docker()::hasLeftDocker).collect(Collectors.toSet());
     }
 
+    /// Reports the obstacles to handing the projects' volumes back to Docker, such as use by a running container
+    /// outside the projects.
     private static void checkVolumes(ProjectSurvey survey, Set<String> projects, Findings findings) {
         Set<String> volumes = survey.docker().volumes(projects);
         for (PlainContainer container : survey.panal()) {
@@ -56,6 +63,8 @@ public record ProjectMoveToDocker(MigrationSwarms swarms, MoveRequest request) {
                 .forEach(volume -> findings.addObstacle("volume " + volume.name(), volume.obstacle()));
     }
 
+    /// Finds the losses of a move back to Docker: connections to other workloads, containers removed from Docker
+    /// or recreated in Panal, new volumes, and files outside volumes.
     private Findings findLosses(ProjectSurvey survey, Set<String> projects) throws IOException {
         Findings losses = survey.findLosses(swarms.panal(), projects);
         Set<String> volumes = survey.docker().volumes(projects);
@@ -86,7 +95,7 @@ public record ProjectMoveToDocker(MigrationSwarms swarms, MoveRequest request) {
         return losses;
     }
 
-    /// Goes back without asking what has changed in Panal.
+    /// Moves the compose projects back to Docker, without checking for changes made in Panal.
     void undo() throws CommandFailure, IOException {
         ProjectSurvey survey = ProjectSurvey.read(swarms);
         Set<String> projects = selectMoved(survey);
@@ -116,7 +125,8 @@ public record ProjectMoveToDocker(MigrationSwarms swarms, MoveRequest request) {
                 "If DOCKER_HOST names Panal's socket, unset it wherever you run `docker compose` for these projects.");
     }
 
-    /// Removes the projects' unused networks, and the containers that have no files of their own.
+    /// Cleans up Panal after a move back to Docker: removes the projects' containers, staging containers and
+    /// unused bridge networks. Keeps containers that have written non-temporary files outside volumes.
     private void removeFromPanal(ProjectSurvey survey, Set<String> projects) throws IOException {
         new WritableLayers(swarms).removeStaging(projects);
         for (PlainContainer container : survey.containersInPanal(projects)) {

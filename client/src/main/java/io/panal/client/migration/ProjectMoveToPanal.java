@@ -29,9 +29,11 @@ public final class ProjectMoveToPanal {
         this.layers = new WritableLayers(swarms);
     }
 
-    /// Returns whether the request names compose projects. A stack wins over a project of the same name.
+    /// Returns whether the request names compose projects rather than stacks. A stack takes precedence over a
+    /// project of the same name.
     ///
-    /// @throws CommandFailure if it names both kinds, or something that a Docker without a swarm lacks
+    /// @throws CommandFailure if the request mixes projects with other names, or names an unknown project while
+    ///     Docker is no swarm manager
     public static boolean namesProjects(MigrationSwarms swarms, MoveRequest request) throws CommandFailure, IOException {
         Set<String> known = new TreeSet<>(ComposeProjects.read(swarms.docker()).names());
         if (swarms.hasDockerSwarm()) {
@@ -52,7 +54,10 @@ public final class ProjectMoveToPanal {
         return true;
     }
 
-    /// Moves the projects, or completes an interrupted move. A first attempt that Panal refuses is undone.
+    /// Moves the compose projects to Panal, or resumes an interrupted move. A first attempt is rolled back if an
+    /// engine rejects a request.
+    ///
+    /// @throws CommandFailure if a check fails, or the move is incomplete or was rolled back
     public void run() throws CommandFailure, IOException {
         ProjectSurvey survey = ProjectSurvey.read(swarms);
         Set<String> fresh = projects.stream()
@@ -79,9 +84,11 @@ public final class ProjectMoveToPanal {
                         .formatted(ServicePlan.PANAL_SOCKET));
     }
 
-    /// Does all that needs no stop.
+    /// Performs the migration steps that need no downtime: checks for obstacles, copies images, creates staging
+    /// containers, networks and volumes, and removes leftover containers from Panal.
     ///
     /// @param fresh the projects whose move has not begun
+    /// @return the container plans in dependency order
     private List<ContainerPlan> prepare(ProjectSurvey survey, Set<String> fresh) throws CommandFailure, IOException {
         var findings = new Findings();
         survey.docker()
@@ -115,6 +122,8 @@ public final class ProjectMoveToPanal {
         return plan.containers();
     }
 
+    /// Performs the cutover: records and stops the containers in Docker, saves the writable layers, hands the
+    /// volumes over, then starts the containers in Panal and waits until all are healthy.
     private void switchEngines(ProjectSurvey survey, List<ContainerPlan> plans) throws CommandFailure, IOException {
         List<PlainContainer> originals = survey.docker().originals(projects);
         for (String project : projects) {
@@ -122,7 +131,8 @@ public final class ProjectMoveToPanal {
         }
         new ProjectContainerRunner(swarms, swarms.docker(), request.timeout()).stop(originals);
         for (ContainerPlan plan : plans) {
-            // No volume leaves before all files are saved.
+            // Volumes are handed over only after all writable layers are saved, so a carried volume implies a
+            // saved layer.
             boolean isSaved = survey.localVolumes(projects)
                     .filter(volume -> volume.state() == DockerVolumes.State.CARRIED)
                     .anyMatch(volume -> plan.original().volumes().contains(volume.name()));
@@ -141,6 +151,8 @@ public final class ProjectMoveToPanal {
         runs.awaitHealthy(originals, TaskWaits.MONITOR_PERIOD);
     }
 
+    /// Creates the container in Panal if missing, and restores the writable layer from the staging container.
+    /// Leaves a container that has already been started unchanged.
     private void createContainer(ContainerPlan plan) throws IOException {
         String name = plan.original().name();
         Optional<JsonObject> existing = Inventory.find(swarms.panal(), Operation.CONTAINER_INSPECT, name);

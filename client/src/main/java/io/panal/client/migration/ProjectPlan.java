@@ -18,7 +18,8 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Plans the move of compose projects to Panal, and makes the copies that need no stop.
+/// Plans the move of compose projects to Panal, and copies the images, networks and volume definitions, which
+/// needs no downtime.
 final class ProjectPlan {
     private static final Pattern IPV4_ADDRESS = Pattern.compile("\\b\\d{1,3}(\\.\\d{1,3}){3}\\b");
     private static final String IMAGE_LABEL = "com.docker.compose.image";
@@ -31,13 +32,17 @@ final class ProjectPlan {
     private final Set<String> renumberedNetworks = new TreeSet<>();
     private final List<ObjectCopier.Step> networksAndVolumes = new ArrayList<>();
 
-    /// Docker's ids of the images that Panal lacks, by their names in Panal.
+    /// The images to copy to Panal: maps each image's name in Panal to the image's id in Docker.
     private final Map<String, String> missingImages = new TreeMap<>();
 
-    /// What `--force` accepts.
+    /// The findings about connections and settings that the migration would break, which the user can accept with
+    /// `--force`.
     private final Findings losses;
 
-    /// Makes the plan, and changes nothing.
+    /// Plans the migration of the projects' networks, volumes, images and containers, without changing either
+    /// engine.
+    ///
+    /// @param findings the collector of obstacles and notes
     ProjectPlan(MigrationSwarms swarms, ProjectSurvey survey, Set<String> projects, Findings findings) throws IOException {
         this.swarms = swarms;
         this.survey = survey;
@@ -65,20 +70,25 @@ final class ProjectPlan {
         }
     }
 
-    /// Returns the containers in the order of their dependencies.
+    /// Returns the container plans in start order, dependencies first.
     List<ContainerPlan> containers() {
         return List.copyOf(containers);
     }
 
+    /// Returns the findings about connections and settings that the migration would break, which the user can
+    /// accept with `--force`.
     Findings losses() {
         return losses;
     }
 
+    /// Returns the names, in Panal, of the images that must be copied from Docker.
     Set<String> missingImages() {
         return missingImages.keySet();
     }
 
-    /// Plans a bridge with another subnet, because Docker's bridge keeps its route for the way back.
+    /// Plans Panal's copy of a Docker bridge network. A network with another driver must already exist in Panal.
+    ///
+    /// The copy gets another subnet, because Docker's bridge and kernel route remain for a move back.
     private void planNetwork(String name) throws IOException {
         String subject = "network " + name;
         JsonObject network =
@@ -111,6 +121,8 @@ final class ProjectPlan {
         }
     }
 
+    /// Reports a loss for each IP address of the network that is hard-coded in the container's settings, because
+    /// the network gets another subnet in Panal.
     private void checkAddresses(PlainContainer container, JsonObject network) {
         String name = network.text("Name");
         JsonObject fixed = container.endpoint(name).tree("IPAMConfig");
@@ -132,6 +144,8 @@ final class ProjectPlan {
                         .formatted(address, name)));
     }
 
+    /// Reports the obstacles to handing a Docker volume over to Panal. For a volume on a device or network share,
+    /// plans an equivalent volume instead.
     private void planVolume(String name) throws IOException {
         String subject = "volume " + name;
         Optional<ListedVolume> found = survey.volumes().stream()
@@ -154,7 +168,8 @@ final class ProjectPlan {
         }
     }
 
-    /// Plans a volume with the same options for one on a device or share, which has no files to carry.
+    /// Plans a Panal volume with the same options as a Docker volume on a device or network share, which has no
+    /// local files to hand over. Reports volume plugins and conflicting options as obstacles.
     private void planDeviceVolume(String subject, JsonObject volume) throws IOException {
         Optional<JsonObject> panalVolume = Inventory.find(swarms.panal(), Operation.VOLUME_INSPECT_LOCAL, volume.text("Name"));
         if (!volume.text("Driver").equals("local")) {
@@ -177,7 +192,7 @@ final class ProjectPlan {
         }
     }
 
-    /// Plans a copy of the image that the container runs, whatever its tag means by now.
+    /// Plans a copy of the exact image that the container runs, even if the tag now points to another image.
     private void planImage(ContainerPlan plan) throws IOException {
         String subject = plan.original().subject();
         String reference = plan.request().text("Image");
@@ -200,6 +215,8 @@ final class ProjectPlan {
         }
     }
 
+    /// Reports the obstacles to migrating a container: a paused state, `--rm`, a bind mount into a volume's
+    /// directory, or a conflicting container in Panal.
     private void checkContainer(PlainContainer original) {
         if (original.json().isTrue("State.Paused")) {
             findings.addObstacle(original.subject(), "it is paused: unpause or stop it");
@@ -231,6 +248,7 @@ final class ProjectPlan {
         }
     }
 
+    /// Adds notes on how the migration treats the files that the container has written or deleted outside volumes.
     private void noteWritableLayerChanges(PlainContainer original) throws IOException {
         WritableLayers.Changes changes = WritableLayers.readChanges(swarms.docker(), original);
         if (!changes.nonTemporaryPaths().isEmpty()) {
@@ -246,7 +264,8 @@ final class ProjectPlan {
         }
     }
 
-    /// Copies the images, and has Panal validate each container by creating its staging container.
+    /// Copies the missing images to Panal, and validates each container's settings by creating a staging
+    /// container, which never starts. Reports rejected settings as obstacles.
     void prepareContainers() throws IOException {
         for (Map.Entry<String, String> image : missingImages.entrySet()) {
             swarms.printLine("Copying " + ImageCopies.subject(image.getKey()));
@@ -270,6 +289,7 @@ final class ProjectPlan {
         }
     }
 
+    /// Creates the planned networks and device volumes in Panal, and reports each rejected request as an obstacle.
     void createNetworksAndVolumes() throws IOException {
         for (ObjectCopier.Step step : networksAndVolumes) {
             try {

@@ -16,7 +16,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Holds the plain containers of both engines and Docker's volumes, on this server and at one moment.
+/// A snapshot of this server for migrating compose projects: the standalone containers of Docker and Panal, and
+/// Docker's volumes.
 ///
 /// @param pins the pinned volumes of Panal's swarm; empty unless this server is a manager
 record ProjectSurvey(
@@ -25,6 +26,9 @@ record ProjectSurvey(
         List<PlainContainer> panal,
         List<ListedVolume> volumes,
         List<JsonObject> pins) {
+    /// Queries Docker and Panal for this server's containers and volumes.
+    ///
+    /// @throws CommandFailure if Panal cannot list Docker's volumes on this server
     static ProjectSurvey read(MigrationSwarms swarms) throws CommandFailure, IOException {
         JsonObject info = swarms.panal().get(Operation.SYSTEM_INFO);
         boolean isManager = info.isTrue("Swarm.ControlAvailable");
@@ -61,14 +65,19 @@ record ProjectSurvey(
                         .anyMatch(twin -> twin.json().text("State.Status").equals("exited"));
     }
 
-    /// Returns the projects' volumes whose files are in a data root, and not on a device or share.
+    /// Returns the projects' volumes whose files are in an engine's data root, and not on a device or network
+    /// share.
     Stream<ListedVolume> localVolumes(Set<String> projects) {
         Set<String> names = docker.volumes(projects);
         return volumes.stream()
                 .filter(found -> names.contains(found.name()) && found.state() != DockerVolumes.State.ELSEWHERE);
     }
 
-    /// Carries the projects' volumes that are not on the desired side yet.
+    /// Hands the projects' volumes over between Docker and Panal, skipping volumes that the destination already
+    /// owns.
+    ///
+    /// @param isBack whether the destination is Docker
+    /// @throws IOException if a volume cannot be handed over
     void carryVolumes(MigrationSwarms swarms, Set<String> projects, boolean isBack) throws IOException {
         List<Carry> carries = new ArrayList<>();
         for (String name : docker.volumes(projects)) {
@@ -96,7 +105,8 @@ record ProjectSurvey(
         }
     }
 
-    /// Finds what neighbours lose when the projects leave an engine, and names the projects that should move too.
+    /// Finds the connections that other workloads lose when the projects leave an engine, and names the projects
+    /// that should move too.
     Findings findLosses(EngineClient engine, Set<String> projects) throws IOException {
         Map<String, String> projectByContainer = (engine.isPanal() ? panal : docker.containers())
                 .stream()
@@ -105,7 +115,7 @@ record ProjectSurvey(
         return splitWorkloads(engine, projects, projectByContainer).findLosses();
     }
 
-    /// Divides the workloads of the engine that the projects leave.
+    /// Splits the workloads of the source engine into the projects' containers and the workloads that stay behind.
     private WorkloadSplit splitWorkloads(EngineClient engine, Set<String> projects, Map<String, String> projectByContainer)
             throws IOException {
         List<Workload> moving = new ArrayList<>();
@@ -126,7 +136,8 @@ record ProjectSurvey(
         return new WorkloadSplit(moving, staying, engine.isPanal(), projectByContainer);
     }
 
-    /// Refuses the move while a service of Panal would run beside the projects' containers, or use their volumes.
+    /// Reports an obstacle for each Panal service whose stack has a project's name or that uses a project's
+    /// volume, and for each project volume that is pinned to another node.
     void requireNoService(EngineClient engine, Set<String> projects, Findings findings) throws IOException {
         Set<String> names = docker.volumes(projects);
         for (JsonObject service :

@@ -18,19 +18,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Reads Docker's secrets, which only a task can: a service mounts them for a moment on this manager.
+/// Reads the contents of Docker's swarm secrets for a migration to Panal. Only a task can read a secret, so a
+/// temporary service mounts the secrets on this manager.
 ///
-/// Their bytes come through `exec`, and reach neither a file nor a log. The image is made of this host's `cat` and
-/// `sleep`, so no registry is asked and no stranger's program sees them.
+/// The contents are streamed through `exec`, and never reach a file or a log. The service's image is built from
+/// this host's `cat` and `sleep`, so no registry is contacted and no untrusted program can read the secrets.
 final class SecretReader {
+    /// The name of the temporary Docker service, and of the service's image.
     private static final String NAME = "panal-secret-reader";
     private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
+    /// The shell command that writes the image's files to stdout as a tar archive: `cat`, `sleep` and the shared
+    /// libraries of both.
     private static final String IMAGE_TAR_COMMAND = """
             tar -ch --hard-dereference /bin/cat /bin/sleep \
             $({ ldd /bin/cat; ldd /bin/sleep; } | grep -o '/[^ ]*' | sort -u)""";
 
     private final MigrationSwarms swarms;
     private final EngineClient docker;
+    /// Records that the cleanup has begun, after which the service must not be created.
     private boolean isRemoved;
 
     private SecretReader(MigrationSwarms swarms) {
@@ -38,7 +43,8 @@ final class SecretReader {
         this.docker = swarms.docker();
     }
 
-    /// Whether this manager takes tasks.
+    /// Returns whether the reader service can run on this Docker manager, which requires the availability
+    /// `active`.
     static boolean canRun(EngineClient docker) throws IOException {
         return docker.get(Operation.NODE_INSPECT, nodeId(docker))
                 .text("Spec.Availability")
@@ -49,9 +55,12 @@ final class SecretReader {
         return docker.get(Operation.SYSTEM_INFO).text("Swarm.NodeID");
     }
 
-    /// @return the content in Base64, by the secret's name
+    /// Reads the contents of Docker's secrets through a temporary service, and removes the service afterwards,
+    /// also on Ctrl-C.
+    ///
+    /// @return the Base64 contents, by secret name
     static Map<String, String> read(MigrationSwarms swarms, List<JsonObject> secrets) throws CommandFailure, IOException {
-        // A killed command may have left its reader.
+        // A previous command that was killed may have left a reader service behind.
         new SecretReader(swarms).remove();
         Map<String, String> contents = new TreeMap<>();
         if (secrets.isEmpty()) {
@@ -72,6 +81,7 @@ final class SecretReader {
         return contents;
     }
 
+    /// Imports the reader's image into Docker, and returns the image id.
     private String importImage() throws IOException {
         Process tar = new ProcessBuilder("sh", "-c", IMAGE_TAR_COMMAND)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
@@ -84,7 +94,9 @@ final class SecretReader {
         return docker.get(Operation.IMAGE_INSPECT, NAME).text("Id");
     }
 
-    /// The task ends by itself, in case this command is killed.
+    /// Creates the reader service on this manager with the secrets mounted, and returns the service id.
+    ///
+    /// The task exits after ten minutes, in case this command is killed before the cleanup.
     private synchronized String createService(List<JsonObject> secrets) throws IOException {
         if (isRemoved) {
             throw new IOException("interrupted");
@@ -108,6 +120,7 @@ final class SecretReader {
         return docker.post(Operation.SERVICE_CREATE, spec.map()).text("ID");
     }
 
+    /// Waits until the reader's task runs, and returns the container id.
     private String awaitContainer(String service) throws CommandFailure, IOException {
         Duration began = swarms.session().monotonicTime();
         String reason = "";
@@ -124,6 +137,7 @@ final class SecretReader {
                 .formatted(NAME, reason.isEmpty() ? "the time is up" : reason));
     }
 
+    /// Runs `cat` on one mounted secret in the reader's container, and returns the content in Base64.
     private String readSecret(String container, JsonObject secret) throws CommandFailure, IOException {
         String exec = docker.post(
                         RequestPath.of(Operation.CONTAINER_EXEC, container),
@@ -148,7 +162,10 @@ final class SecretReader {
         return Base64.getEncoder().encodeToString(content.toByteArray());
     }
 
-    /// Has a connection of its own, because Ctrl-C runs it beside a request.
+    /// Removes the reader service and image from Docker. A failure only prints a warning.
+    ///
+    /// Opens a separate connection, because the Ctrl-C handler may call this method while another request is in
+    /// flight.
     private synchronized void remove() {
         isRemoved = true;
         try (var engine = new EngineClient(() -> new HttpConnection(swarms.dockerAddress()), "")) {

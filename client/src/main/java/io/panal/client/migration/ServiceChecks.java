@@ -15,9 +15,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Finds out why services could not run in Panal, before anything stops.
+/// Runs the preflight checks of a migration: records in [Findings] why Docker's services could not run in Panal,
+/// before any service is stopped.
 record ServiceChecks(MigrationSnapshot survey, Findings findings) {
-    /// @param stopping the names of the services that stop with it
+    /// Records all obstacles to migrating one service: conflicts of name or port, an incomplete update, invalid
+    /// labels, and unavailable plugins, mounts, nodes or volumes.
+    ///
+    /// @param stopping the names of the services that are stopped together with this service
     void check(ServicePlan plan, Set<String> stopping) {
         DockerService service = plan.service();
         if (survey.panal().services().containsKey(service.name())) {
@@ -34,14 +38,16 @@ record ServiceChecks(MigrationSnapshot survey, Findings findings) {
         service.mounts().forEach(mount -> checkMount(plan, mount));
         plan.locations().nodes().forEach(node -> survey.requireNode(node, findings));
         if (plan.locations().nodes().isEmpty() && !service.mounts().isEmpty()) {
-            // Any node may have its files.
+            // The service's files may be on any node.
             survey.requireAllNodes(findings);
         }
         plan.locations().volumes().forEach(held -> checkVolume(held, stopping));
         survey.panal().services().values().forEach(other -> checkPortConflicts(plan, other));
     }
 
-    /// After a failed update only the old tasks work, and neither swarm could start them again.
+    /// Records an obstacle if the service's update or rollback is incomplete and old tasks still run.
+    ///
+    /// After a failed update only the old tasks work, and neither swarm could start the old tasks again.
     void requireUpdateComplete(DockerService service) {
         JsonObject desired = service.object().tree("Spec.TaskTemplate.ContainerSpec");
         if (!service.isMarked()
@@ -56,6 +62,7 @@ record ServiceChecks(MigrationSnapshot survey, Findings findings) {
         }
     }
 
+    /// Records an obstacle if no Panal node has the log or volume driver `name`.
     private void checkPlugin(DockerService service, String type, String name) {
         boolean isKnown = name.matches("|none|local")
                 || survey.panal().nodes().stream()
@@ -70,6 +77,7 @@ record ServiceChecks(MigrationSnapshot survey, Findings findings) {
         }
     }
 
+    /// Records the obstacles and notes for one mount, such as an unknown volume driver or a cluster volume.
     private void checkMount(ServicePlan plan, JsonObject mount) {
         String subject = plan.service().subject();
         String source = mount.text("Source");
@@ -92,7 +100,8 @@ record ServiceChecks(MigrationSnapshot survey, Findings findings) {
         }
     }
 
-    /// Panal has other ids, and numbers its slots from 1.
+    /// Records an obstacle if a templated mount source would expand to other names in Panal. Nodes and services
+    /// have other ids in Panal, and slots are renumbered from 1.
     private void requireSameSource(DockerService service, String source) {
         boolean hasSlot = source.contains(".Task.Slot");
         long last = service.desiredSlots().stream().reduce(0L, Math::max);
@@ -109,7 +118,8 @@ record ServiceChecks(MigrationSnapshot survey, Findings findings) {
         }
     }
 
-    /// A service would start with Panal's files of the same name.
+    /// Records an obstacle for each Docker volume whose name is taken by a different pinned volume in Panal. The
+    /// migrated service would otherwise start with the files of Panal's volume.
     void checkPinnedVolumeConflicts(List<ServicePlan> plans, List<JsonObject> pins) {
         for (JsonObject pin : pins) {
             plans.stream()
@@ -123,6 +133,8 @@ record ServiceChecks(MigrationSnapshot survey, Findings findings) {
         }
     }
 
+    /// Records an obstacle if Docker's task history limit is 0 or 1, so that Docker would delete an anonymous
+    /// volume together with the stopped task.
     void requireTaskHistory(TaskLocations.NodeVolume volume) {
         long history = survey.docker().swarm().number("Spec.Orchestration.TaskHistoryRetentionLimit");
         if (volume.isAnonymous() && (history == 0 || history == 1)) {
@@ -132,6 +144,8 @@ record ServiceChecks(MigrationSnapshot survey, Findings findings) {
         }
     }
 
+    /// Records an obstacle if a volume cannot be handed over to Panal, for example because a container outside the
+    /// `stopping` services uses the volume.
     private void checkVolume(TaskLocations.NodeVolume volume, Set<String> stopping) {
         survey.requireNode(volume.node(), findings);
         requireTaskHistory(volume);
@@ -148,6 +162,7 @@ record ServiceChecks(MigrationSnapshot survey, Findings findings) {
                         volume.subject(), "container %s uses it too: stop that first".formatted(user.container())));
     }
 
+    /// Records an obstacle for each published port of the plan that Panal's service `other` already occupies.
     private void checkPortConflicts(ServicePlan plan, JsonObject other) {
         for (JsonObject port : plan.spec().trees("EndpointSpec.Ports")) {
             if (other.trees("Endpoint.Ports").stream().anyMatch(taken -> isPortConflict(port, taken))) {
@@ -159,6 +174,7 @@ record ServiceChecks(MigrationSnapshot survey, Findings findings) {
         }
     }
 
+    /// Returns whether two published ports have the same number and protocol, and are not both in host mode.
     private static boolean isPortConflict(JsonObject one, JsonObject other) {
         return one.number("PublishedPort") == other.number("PublishedPort")
                 && one.text("Protocol").equals(other.text("Protocol"))
@@ -166,7 +182,10 @@ record ServiceChecks(MigrationSnapshot survey, Findings findings) {
                         .anyMatch(port -> !port.text("PublishMode").equals("host"));
     }
 
-    /// Panal's proxy and another one cannot both have the ports 80 and 443.
+    /// Records obstacles and notes about reverse proxies, such as a Traefik that is omitted from the migration
+    /// without a replacement.
+    ///
+    /// Panal's proxy and another proxy cannot both bind the ports 80 and 443.
     void checkProxies(List<ServicePlan> plans, MoveRequest request) throws IOException {
         boolean needsTraefik = plans.stream()
                 .map(plan -> plan.spec().strings("Labels").keySet())
@@ -206,6 +225,7 @@ record ServiceChecks(MigrationSnapshot survey, Findings findings) {
         }
     }
 
+    /// Returns whether the service publishes TCP port 80 or 443.
     private static boolean hasWebPort(DockerService service) throws IOException {
         return service.originalSpec().trees("EndpointSpec.Ports").stream()
                 .filter(port -> port.text("Protocol").equals("tcp"))

@@ -10,13 +10,16 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// What one of Docker's services becomes in Panal.
+/// The migration plan for one Docker service: where the tasks and volumes are, and the spec to create in Panal.
 ///
-/// @param spec Panal's; its references have empty ids until the secrets and configs are copied
+/// @param spec the service spec for Panal; references to secrets and configs have empty ids until the secrets and
+///     configs are copied
 record ServicePlan(DockerService service, TaskLocations locations, JsonObject spec) {
+    /// The path of Panal's API socket, which replaces `docker.sock` in bind mounts.
     static final String PANAL_SOCKET = "/run/panal/docker.sock";
 
-    /// Leaves out jobs, and the services that have moved.
+    /// Plans the migration of Docker's services, and records notes and obstacles in `findings`. Skips jobs and
+    /// already migrated services.
     static List<ServicePlan> of(List<DockerService> services, MigrationSnapshot survey, Findings findings) throws IOException {
         List<ServicePlan> plans = new ArrayList<>();
         for (DockerService service : services) {
@@ -39,6 +42,8 @@ record ServicePlan(DockerService service, TaskLocations locations, JsonObject sp
         return plans;
     }
 
+    /// Rewrites the spec's references to networks, secrets, configs, nodes and anonymous volumes to be valid in
+    /// Panal.
     private void translateSpec(MigrationSnapshot survey, Findings findings) {
         List<JsonObject> attachments = Inventory.attachments(spec);
         attachments.forEach(
@@ -61,6 +66,10 @@ record ServicePlan(DockerService service, TaskLocations locations, JsonObject sp
         locations.nameVolumesIn(spec);
     }
 
+    /// Sets Panal's ids in the spec's references to secrets or configs.
+    ///
+    /// @param kind the key prefix, `Secret` or `Config`
+    /// @param objects Panal's objects of that kind, by name
     private void resolveReferences(String kind, Map<String, JsonObject> objects) {
         for (JsonObject reference : containerSpec().trees(kind + "s")) {
             JsonObject object = objects.getOrDefault(reference.text(kind + "Name"), JsonObject.empty());
@@ -72,7 +81,8 @@ record ServicePlan(DockerService service, TaskLocations locations, JsonObject sp
         return spec.make("TaskTemplate.ContainerSpec");
     }
 
-    /// The networks, secrets and configs that it refers to, such as `network proxy`.
+    /// Returns the networks, secrets and configs that the spec refers to, each as kind and name, such as
+    /// `network proxy`.
     Stream<String> dependencies() {
         return Stream.of(
                         Inventory.attachments(spec).stream().map(network -> "network " + network.text("Target")),
@@ -81,6 +91,8 @@ record ServicePlan(DockerService service, TaskLocations locations, JsonObject sp
                 .flatMap(Function.identity());
     }
 
+    /// Replaces bind mounts of Docker's socket with Panal's socket, and adds a note for each mount of Docker's own
+    /// directories.
     private void redirectMounts(Findings findings) {
         for (JsonObject mount : containerSpec().trees("Mounts")) {
             if (mount.has("Source")) {
@@ -89,7 +101,10 @@ record ServicePlan(DockerService service, TaskLocations locations, JsonObject sp
         }
     }
 
-    /// Returns the source that a mount has in Panal, and notes the mounts of Docker's own files.
+    /// Returns the mount source to use in Panal: Docker's socket becomes Panal's socket, and other paths are
+    /// unchanged. Adds a note for mounts of the socket or of Docker's own directories.
+    ///
+    /// @param subject the service or container, as named in the note
     static String redirectSource(String source, String subject, Findings findings) {
         if (source.matches("(/var)?/run/docker\\.sock")) {
             findings.note(
@@ -104,7 +119,10 @@ record ServicePlan(DockerService service, TaskLocations locations, JsonObject sp
         return source;
     }
 
-    /// A pinned volume brings its task to its node by itself; all other files need a constraint.
+    /// Adds placement constraints that keep the service on the nodes with the service's local files.
+    ///
+    /// The scheduler already places a task on the node of a pinned volume; all other local files need a
+    /// constraint.
     private void constrainPlacement(List<ServicePlan> plans, MigrationSnapshot survey, Findings findings) {
         boolean isBound = false;
         for (JsonObject mount : containerSpec().trees("Mounts")) {
@@ -128,7 +146,7 @@ record ServicePlan(DockerService service, TaskLocations locations, JsonObject sp
         }
     }
 
-    /// Whether the mount is a directory or disk that other nodes may lack.
+    /// Returns whether the mount is a host directory or disk that other nodes may lack.
     static boolean isHostLocal(JsonObject mount) {
         return (mount.text("Type").equals("bind") && !SystemPaths.isSystemPath(mount.text("Source")))
                 || mount.text("VolumeOptions.DriverConfig.Options.device").matches("/[^/].*");
@@ -138,7 +156,8 @@ record ServicePlan(DockerService service, TaskLocations locations, JsonObject sp
         return locations.volumes().stream().anyMatch(held -> held.name().equals(volume));
     }
 
-    /// Whether the name means other files on each node, so that Panal must not pin it.
+    /// Returns whether the volume name refers to different files on each node, so that Panal must not pin the
+    /// volume.
     private static boolean isPerNodeVolume(String volume, List<ServicePlan> plans) {
         long nodes = plans.stream()
                 .flatMap(plan -> plan.locations.volumes().stream())
@@ -149,7 +168,8 @@ record ServicePlan(DockerService service, TaskLocations locations, JsonObject sp
         return nodes > 1 || plans.stream().anyMatch(plan -> !plan.service.isSingle() && plan.hasLocalVolume(volume));
     }
 
-    /// The other services with one of its volumes. They have shared it in Docker, so they may in Panal.
+    /// Returns the names of the other services that mount a volume of this service. Services that shared a volume
+    /// in Docker may share the volume in Panal too.
     List<String> servicesSharingVolumes(MigrationSnapshot survey) {
         List<String> volumes = MigrationSnapshot.volumesOf(service).toList();
         return survey.services().stream()

@@ -10,11 +10,14 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// Stacks that are connected by what they share.
+/// A set of stacks that share networks or volumes, and therefore migrate together.
 ///
-/// @param shared such as `network proxy`
+/// @param shared the shared resources, such as `network proxy`
 record StackGroup(Set<String> stacks, Set<String> shared) {
-    /// @param resourcesOf the networks or volumes of a service
+    /// Partitions the services' stacks into groups that are connected, directly or transitively, by shared
+    /// resources.
+    ///
+    /// @param resourcesOf a function that returns the networks or volumes of a service
     static List<StackGroup> of(Collection<DockerService> services, Function<DockerService, Stream<String>> resourcesOf) {
         Map<String, Set<String>> users = new TreeMap<>();
         Map<String, StackGroup> groups = new TreeMap<>();

@@ -9,11 +9,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Collects the services and the plain containers of the swarm that stacks leave.
+/// Collects the services and standalone containers of a stack migration's source swarm, and determines which
+/// migrate and which stay behind.
 record StackWorkloadSplitter(MigrationSwarms swarms, MigrationSnapshot survey) {
-    /// Divides Docker's workloads for a move to Panal.
+    /// Splits Docker's workloads into the services that move to Panal with the stacks, and the workloads that stay
+    /// behind.
     ///
-    /// @param omitted the services that the user gives up, which are on neither side
+    /// @param omitted the services excluded with `--without`, which are on neither side
     WorkloadSplit splitDockerWorkloads(Set<String> stacks, Set<String> omitted) throws IOException {
         List<Workload> moving = new ArrayList<>();
         List<Workload> staying = listDockerContainers();
@@ -31,7 +33,8 @@ record StackWorkloadSplitter(MigrationSwarms swarms, MigrationSnapshot survey) {
         return new WorkloadSplit(moving, staying, false);
     }
 
-    /// Lists the containers that Panal's nodes report, and from other nodes those that Docker has on an overlay.
+    /// Lists Docker's standalone containers as reported by Panal's nodes. Adds the unreported containers of other
+    /// nodes that are attached to a Docker overlay network.
     private List<Workload> listDockerContainers() throws IOException {
         List<JsonObject> reports = survey.volumes().containers();
         Set<String> reportedIds =
@@ -52,7 +55,8 @@ record StackWorkloadSplitter(MigrationSwarms swarms, MigrationSnapshot survey) {
         return containers;
     }
 
-    /// Divides Panal's workloads for the way back. Of other servers' containers, only the overlays are known.
+    /// Splits Panal's workloads into the services that move back to Docker with the stacks, and the workloads that
+    /// stay behind. For containers on other servers, only the overlay attachments are known.
     WorkloadSplit splitPanalWorkloads(Set<String> stacks) throws IOException {
         String node = swarms.panal().get(Operation.SYSTEM_INFO).text("Name");
         List<Workload> moving = new ArrayList<>();

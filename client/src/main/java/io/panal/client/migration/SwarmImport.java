@@ -8,11 +8,15 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 
-/// Prints the plan for Docker's whole swarm, and copies what its services need. It stops nothing.
+/// Implements `panal import`: prints the migration plan for Docker's whole swarm, and copies the services'
+/// dependencies to Panal. No service is stopped.
 public final class SwarmImport {
     private SwarmImport() {}
 
-    /// @throws CommandFailure if something cannot move, after all the rest was copied
+    /// Prints the migration plan, and copies the dependencies of Docker's services to Panal.
+    ///
+    /// @param isDryRun whether to print the plan only
+    /// @throws CommandFailure if something cannot be migrated; everything else is copied first
     public static void run(MigrationSwarms swarms, boolean isDryRun) throws CommandFailure, IOException {
         MigrationSnapshot survey = MigrationSnapshot.read(swarms);
         var findings = new Findings();
@@ -76,6 +80,8 @@ public final class SwarmImport {
                 .toList();
     }
 
+    /// Returns the migration plan's lines for each group of stacks: the `panal stack move` command, the shared
+    /// resources, the volumes to hand over, and the losses.
     private static List<String> formatMoveCommands(MigrationSwarms swarms, MigrationSnapshot survey, List<ServicePlan> plans) throws IOException {
         List<String> lines = new ArrayList<>();
         for (StackGroup group : survey.stackGroups(service -> !survey.isMoved(service))) {

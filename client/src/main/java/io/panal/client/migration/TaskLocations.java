@@ -17,15 +17,18 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Where a service's tasks and local volumes are.
+/// The nodes on which a Docker service has tasks and local volumes, recorded for a migration.
 ///
-/// @param nodes the host names of its tasks
-/// @param running how many tasks ran before the stop; nobody waits for those that were broken already
+/// @param nodes the hostnames of the tasks' nodes
+/// @param running the number of tasks that ran before the service was stopped; the migration does not wait for
+///     tasks that were already broken
 record TaskLocations(List<String> nodes, List<NodeVolume> volumes, long running) {
-    /// A volume on one node.
+    /// A local volume of the service on one node.
     ///
-    /// @param dockerName differs from `name` for an anonymous volume
-    /// @param target where an anonymous volume is mounted; empty for others
+    /// @param node the node's hostname
+    /// @param name the volume's name in Panal
+    /// @param dockerName the volume's name in Docker, which differs from `name` for an anonymous volume
+    /// @param target the mount path of an anonymous volume; empty for a named volume
     record NodeVolume(String node, String name, String dockerName, String target) {
         boolean isAnonymous() {
             return !target.isEmpty();
@@ -35,7 +38,10 @@ record TaskLocations(List<String> nodes, List<NodeVolume> volumes, long running)
             return new NodeVolume(hostname, name, dockerName, target);
         }
 
-        /// An anonymous volume that has been in Panal has its new name in Docker too.
+        /// Finds this volume in the listing of Docker's volumes, by the new name first and then by the
+        /// original name.
+        ///
+        /// An anonymous volume that was carried to Panal and back has the new name in Docker too.
         Optional<ListedVolume> findIn(Listing listing) {
             return Stream.of(name, dockerName)
                     .flatMap(known -> listing.volumes().stream()
@@ -44,11 +50,13 @@ record TaskLocations(List<String> nodes, List<NodeVolume> volumes, long running)
                     .findFirst();
         }
 
+        /// Returns the request that hands this volume over from Docker to Panal, with a rename if needed.
         Carry toPanal(Listing listing) {
             String present = findIn(listing).map(ListedVolume::name).orElse(dockerName);
             return new Carry(node, present, present.equals(name) ? "" : name, false);
         }
 
+        /// Returns the volume's description for messages, such as `volume db on server-1`.
         String subject() {
             return "volume %s on %s".formatted(name, node);
         }
@@ -59,7 +67,8 @@ record TaskLocations(List<String> nodes, List<NodeVolume> volumes, long running)
         volumes = volumes.stream().distinct().toList();
     }
 
-    /// Reads the label of a stopped service, and the containers of any other.
+    /// Finds the nodes and local volumes of a Docker service. For a service that the migration has stopped, reads
+    /// the locations from the service's label; otherwise derives the locations from the containers.
     static TaskLocations of(DockerService service, Inventory docker, Listing listing, Findings findings)
             throws IOException {
         if (service.isStopped()) {
@@ -102,13 +111,18 @@ record TaskLocations(List<String> nodes, List<NodeVolume> volumes, long running)
                 service.tasks().stream().filter(TaskWaits::hasProcess).count());
     }
 
+    /// Returns whether only one task uses the volume: the service has a single task, or the volume's name comes
+    /// from a `.Task.Slot` template.
     private static boolean belongsToOneTask(DockerService service, String volume) {
         List<String> sources = SwarmVolumes.mountedVolumeNames(service.object().tree("Spec"));
         return service.isSingle()
                 || (!sources.contains(volume) && sources.stream().anyMatch(source -> source.contains(".Task.Slot")));
     }
 
-    /// @param taken the names that an anonymous volume must not get; its own is added
+    /// Returns the volume to migrate for one mount of a task, and generates a name for an anonymous volume.
+    /// Returns empty for an anonymous volume that has no files, or whose service has several tasks.
+    ///
+    /// @param taken the names that an anonymous volume must not get; the generated name is added
     private static Optional<NodeVolume> planMountedVolume(
             DockerService service, ListedVolume found, String target, Set<String> taken, Findings findings) {
         if (!found.isAnonymous()
@@ -134,6 +148,8 @@ record TaskLocations(List<String> nodes, List<NodeVolume> volumes, long running)
         return Optional.of(new NodeVolume(found.hostname(), name, found.name(), target));
     }
 
+    /// Returns the non-empty copies of a named volume on all nodes. Records an obstacle if a single task's volume
+    /// has several copies.
     private static List<NodeVolume> findCopies(DockerService service, String name, List<ListedVolume> local, Findings findings) {
         List<NodeVolume> copies = local.stream()
                 .filter(found -> found.name().equals(name) && found.state() != DockerVolumes.State.EMPTY)
@@ -160,7 +176,7 @@ record TaskLocations(List<String> nodes, List<NodeVolume> volumes, long running)
         return volumes.stream().map(NodeVolume::node).distinct().toList();
     }
 
-    /// Makes a specification mount the anonymous volumes by their new names.
+    /// Changes a service spec to mount the anonymous volumes as named volumes, under the generated names.
     void nameVolumesIn(JsonObject spec) {
         JsonObject container = spec.make("TaskTemplate.ContainerSpec");
         for (NodeVolume held : volumes.stream().filter(NodeVolume::isAnonymous).toList()) {

@@ -19,9 +19,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Waits for the tasks of either swarm.
+/// Polls the tasks of Docker's or Panal's swarm during a migration, to detect when services have stopped or
+/// started.
 final class TaskWaits {
-    /// A program that cannot start often runs for a moment.
+    /// The time for which tasks must keep running to count as started. A program that fails at startup often runs
+    /// for a moment.
     static final Duration MONITOR_PERIOD = Duration.ofSeconds(5);
 
     private TaskWaits() {}
@@ -30,7 +32,7 @@ final class TaskWaits {
         return task.text("Status.State").matches("starting|running");
     }
 
-    /// Whether the task has a process on a node that answers, or is about to get one.
+    /// Returns whether the task is on a reachable node, and has a process or is about to start.
     static boolean isLive(JsonObject task, Set<String> activeNodes) {
         boolean isAboutToStart = task.text("DesiredState").equals("running")
                 && task.text("Status.State").matches("assigned|accepted|preparing|ready");
@@ -43,7 +45,10 @@ final class TaskWaits {
                 : engine.list(RequestPath.of(Operation.TASK_LIST).filters(Map.of("service", services)));
     }
 
-    /// The ids of the services that have not ended on the nodes that were ready before the stop.
+    /// Returns the ids of the Docker services that still have live tasks on the nodes that were ready before the
+    /// stop.
+    ///
+    /// @param before Docker's state before the services were stopped
     static Set<String> liveServices(EngineClient docker, List<DockerService> services, Inventory before)
             throws IOException {
         Set<String> nodes = before.nodes().stream()
@@ -56,8 +61,10 @@ final class TaskWaits {
                 .collect(Collectors.toSet());
     }
 
-    /// @param counts how many tasks are enough, by the service's name
-    /// @return why services do not run when the time is up; empty if all do
+    /// Waits until all services have had enough running tasks for [#MONITOR_PERIOD], and prints the progress.
+    ///
+    /// @param counts the required number of running tasks, by service name
+    /// @return the reasons why services do not run at the timeout; empty if all services run
     static List<String> awaitRunning(MigrationSwarms swarms, EngineClient engine, Map<String, Long> counts, Duration timeout)
             throws CommandFailure, IOException {
         List<String> names = List.copyOf(counts.keySet());
@@ -89,6 +96,8 @@ final class TaskWaits {
         return List.of();
     }
 
+    /// Returns a message that the service runs, or the first error of the missing tasks; empty if there is nothing
+    /// to report.
     private static Optional<String> progressLine(JsonObject service, ProgressState state) {
         String name = service.text("Spec.Name");
         return state.isDone() && state.running() > 0

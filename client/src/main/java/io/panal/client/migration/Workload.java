@@ -7,13 +7,16 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// Describes a service or a plain container by what ties it to others.
+/// Describes a service or a plain container by the properties that tie workloads together, so that a migration can
+/// detect which ties would break.
 ///
-/// @param node the host name of a container's server; empty for a service
-/// @param isActive false for a stopped container, and for a job that has ended
-/// @param resources what it may share, such as `network proxy` or `volume data on server-1`
-/// @param labels the keys of its labels, without those whose value is `false`
-/// @param arguments its command line and environment
+/// @param node the hostname of a container's server; empty for a service
+/// @param isActive whether the workload is in use; false for a stopped container and for a finished job
+/// @param resources the resources that other workloads may share, such as `network proxy` or
+///     `volume data on server-1`
+/// @param labels the label keys, except for labels whose value is `false`
+/// @param arguments the command line and the environment variables
+/// @param hasSocket whether the workload mounts the Docker socket
 record Workload(
         String name,
         String node,
@@ -23,12 +26,12 @@ record Workload(
         String image,
         List<String> arguments,
         boolean hasSocket) {
-    /// The networks that each engine has, and on which no names resolve.
+    /// The networks that every Docker engine has, and on which container names do not resolve.
     static final Set<String> PREDEFINED_NETWORKS = Set.of("bridge", "default", "host", "none");
 
-    /// Describes a service of either swarm.
+    /// Creates the workload for a service of Docker's or Panal's swarm.
     ///
-    /// @param volumes the copies of its volumes that move with it
+    /// @param volumes the volume copies that migrate with the service
     static Workload ofService(DockerService service, Inventory swarm, List<TaskLocations.NodeVolume> volumes) {
         JsonObject spec = service.object().tree("Spec");
         JsonObject container = spec.tree("TaskTemplate.ContainerSpec");
@@ -49,7 +52,8 @@ record Workload(
                 service.mounts().stream().anyMatch(mount -> exposesDockerSocket(mount.text("Source"))));
     }
 
-    /// Describes a container that a node of Panal has reported.
+    /// Creates the workload for a plain container from the summary that a Panal node has reported. The summary has
+    /// no command line or environment.
     static Workload ofReport(JsonObject container) {
         String node = container.text("Hostname");
         Set<String> resources = describeNetworks(container.texts("Networks").stream());
@@ -65,7 +69,9 @@ record Workload(
                 container.texts("Mounts").stream().anyMatch(Workload::exposesDockerSocket));
     }
 
-    /// Describes a container of this server.
+    /// Creates the workload for an inspected plain container of the local server.
+    ///
+    /// @param node the server's hostname
     static Workload ofContainer(PlainContainer container, String node) {
         Set<String> resources = describeNetworks(container.networks().stream());
         container.volumes().forEach(volume -> resources.add(describeVolume(volume, node)));
@@ -82,11 +88,13 @@ record Workload(
                 container.mounts().stream().anyMatch(mount -> exposesDockerSocket(mount.text("Source"))));
     }
 
-    /// Describes a container of which only its swarm's overlays are known.
+    /// Creates the workload for a container of which only the attachments to the swarm's overlay networks are
+    /// known.
     static Workload ofAttachment(String name, String node, Stream<String> networks) {
         return new Workload(name, node, true, describeNetworks(networks), List.of(), "", List.of(), false);
     }
 
+    /// Returns the resource name `network NAME` for each network that is not predefined.
     private static Set<String> describeNetworks(Stream<String> names) {
         return new TreeSet<>(names.filter(name -> !PREDEFINED_NETWORKS.contains(name))
                 .map("network "::concat)
@@ -97,16 +105,19 @@ record Workload(
         return "volume %s on %s".formatted(name, node);
     }
 
+    /// Returns the keys of the labels whose value is not `false`.
     private static List<String> enabledLabelKeys(Map<String, String> labels) {
         return labels.keySet().stream()
                 .filter(key -> !"false".equals(labels.get(key)))
                 .toList();
     }
 
+    /// Joins the string arrays at the given JSON paths into a single list.
     private static List<String> concatenate(JsonObject object, String... paths) {
         return Stream.of(paths).flatMap(path -> object.texts(path).stream()).toList();
     }
 
+    /// Returns whether a mount source is the Docker socket, or the socket's directory `/run` or `/var/run`.
     private static boolean exposesDockerSocket(String source) {
         return source.matches("/.*/docker\\.sock|(/var)?/run/?");
     }
@@ -115,6 +126,7 @@ record Workload(
         return node.isEmpty();
     }
 
+    /// Returns the workload's name for messages: `service NAME` or `container NAME on NODE`.
     String subject() {
         return isService() ? "service " + name : "container %s on %s".formatted(name, node);
     }

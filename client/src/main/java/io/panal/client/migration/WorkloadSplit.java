@@ -7,17 +7,19 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Finds what is lost when some workloads change engines and others stay, in either direction.
+/// The workloads of an engine, split by whether each migrates or stays behind. Finds the connections between the
+/// two sides that a migration to or from Panal would break.
 ///
 /// @param isBack whether the workloads move from Panal to Docker
-/// @param projectByContainer the compose projects that could join the move, by the names of their containers
+/// @param projectByContainer the compose projects that could join the move, by container name
 record WorkloadSplit(
         List<Workload> moving, List<Workload> staying, boolean isBack, Map<String, String> projectByContainer) {
     WorkloadSplit(List<Workload> moving, List<Workload> staying, boolean isBack) {
         this(moving, staying, isBack, Map.of());
     }
 
-    /// Returns the losses as obstacles, and as notes those that may harm nobody.
+    /// Finds the shared resources and controller relationships that the migration would break. Reports possibly
+    /// harmless losses as notes, and all others as obstacles.
     Findings findLosses() {
         var findings = new Findings();
         for (Workload neighbour : staying) {
@@ -28,6 +30,7 @@ record WorkloadSplit(
         return findings;
     }
 
+    /// Reports each network, volume or namespace that a workload staying behind shares with migrating workloads.
     private void checkResources(Workload neighbour, Findings findings) {
         boolean willRun = neighbour.isActive() || allWorkloads().anyMatch(other -> controls(other, neighbour));
         for (String resource : neighbour.resources()) {
@@ -50,6 +53,10 @@ record WorkloadSplit(
         }
     }
 
+    /// Reports the workloads that `controller` can no longer manage or observe through the engine's socket after
+    /// the migration.
+    ///
+    /// @param isMoving whether the controller migrates or stays behind
     private void checkController(Workload controller, boolean isMoving, Findings findings) {
         List<Workload> otherSide = isMoving ? staying : moving;
         List<Workload> targets =
@@ -75,7 +82,8 @@ record WorkloadSplit(
         }
     }
 
-    /// Returns whether labels or arguments show that one workload acts on another.
+    /// Returns whether `controller` acts on `target` through the Engine API, judging by the target's labels and
+    /// the controller's image and arguments.
     private boolean controls(Workload controller, Workload target) {
         Optional<KnownController> known = KnownController.recognize(controller);
         boolean canAct = controller.isActive() && (known.isPresent() || controller.hasSocket());
@@ -90,6 +98,7 @@ record WorkloadSplit(
                 || (controller.hasSocket() && controller.arguments().stream().anyMatch(name.asPredicate()));
     }
 
+    /// Returns whether any workload, migrating or not, runs the given controller program.
     private boolean isPresent(KnownController kind) {
         return allWorkloads().anyMatch(workload -> KnownController.recognize(workload).equals(Optional.of(kind)));
     }
@@ -98,6 +107,7 @@ record WorkloadSplit(
         return Stream.concat(moving.stream(), staying.stream());
     }
 
+    /// Returns advice for the user on how to migrate a workload that would otherwise stay behind.
     private String suggestRemedy(Workload neighbour) {
         String project = projectByContainer.get(neighbour.name());
         if (project != null) {

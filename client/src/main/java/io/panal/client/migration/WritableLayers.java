@@ -19,10 +19,11 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Copies the files that containers have outside their mounts, such as the configs that compose writes.
+/// Copies the writable layers of migrating containers from Docker to Panal: the files outside mounts, such as the
+/// configs that compose writes.
 ///
-/// An engine opens a container's files only while it has the container's volumes. So the files wait in a staging
-/// container of Panal, which has no volumes and never starts, while the volumes change sides.
+/// An engine can open a container's files only while the engine has the container's volumes. So during the volume
+/// handover, the files are kept in a staging container in Panal, which has no volumes and never starts.
 record WritableLayers(MigrationSwarms swarms) {
     private static final int ADDED = 1;
     private static final int DELETED = 2;
@@ -33,10 +34,10 @@ record WritableLayers(MigrationSwarms swarms) {
     private static final char TAR_DIRECTORY = '5';
     private static final String NOT_COPIED = "/(dev|proc|sys)(/.*)?|.*/__pycache__(/.*)?|(/usr)?/sbin/docker-init";
 
-    /// Lists how a container differs from its image.
+    /// The paths at which a container's file system differs from the image.
     ///
-    /// @param written the changed files, and the roots of added trees
-    /// @param directories the directories above all changes, whose owners and modes may have changed too
+    /// @param written the changed files, and the roots of added directory trees
+    /// @param directories the parent directories of all changes, whose owners and modes may have changed too
     record Changes(List<String> written, List<String> deleted, Set<String> directories) {
         /// Returns the written paths outside the directories for temporary files.
         List<String> nonTemporaryPaths() {
@@ -46,6 +47,8 @@ record WritableLayers(MigrationSwarms swarms) {
         }
     }
 
+    /// Fetches a container's file system changes, as `docker diff` does, without mounts and the paths that are
+    /// never copied.
     static Changes readChanges(EngineClient engine, PlainContainer container) throws IOException {
         List<JsonObject> changes = engine.list(RequestPath.of(Operation.CONTAINER_CHANGES, container.id()));
         List<Path> mounts = new ArrayList<>();
@@ -104,6 +107,7 @@ record WritableLayers(MigrationSwarms swarms) {
         return path.substring(0, Math.max(1, path.lastIndexOf('/')));
     }
 
+    /// Joins the first few paths for a message, and appends "and N more" for the rest.
     static String summarize(List<String> paths) {
         return paths.stream().limit(NAMED_PATHS_MAX).collect(Collectors.joining(", "))
                 + (paths.size() > NAMED_PATHS_MAX ? " and %d more".formatted(paths.size() - NAMED_PATHS_MAX) : "");
@@ -113,7 +117,8 @@ record WritableLayers(MigrationSwarms swarms) {
         return "panal-staging-%.12s".formatted(plan.original().id());
     }
 
-    /// Creates the staging container, which also shows whether Panal accepts the container's settings.
+    /// Creates the staging container that holds a container's files during the migration, if missing. The creation
+    /// also validates that Panal accepts the container's settings.
     void createStaging(ContainerPlan plan) throws IOException {
         if (!hasStaging(plan)) {
             swarms.panal()
@@ -128,16 +133,24 @@ record WritableLayers(MigrationSwarms swarms) {
                 .isPresent();
     }
 
-    /// Copies the files from Docker's stopped container, before its volumes leave.
+    /// Copies the writable layer of Docker's stopped container to the staging container. Must run before the
+    /// volumes are handed over to Panal.
     void save(ContainerPlan plan) throws IOException {
         copy(plan, swarms.docker(), plan.original().id(), stagingName(plan));
     }
 
-    /// Copies the files into Panal's container, before its first start.
+    /// Copies the saved files from the staging container into Panal's new container, before the new container
+    /// first starts.
     void restore(ContainerPlan plan) throws IOException {
         copy(plan, swarms.panal(), stagingName(plan), plan.original().name());
     }
 
+    /// Copies the paths that the original Docker container has written, with the owners and modes of the parent
+    /// directories, between two containers.
+    ///
+    /// @param engine the engine that has the source container
+    /// @param source the name or ID of the container to read
+    /// @param target the name of the Panal container to write
     private void copy(ContainerPlan plan, EngineClient engine, String source, String target) throws IOException {
         Changes changes = readChanges(swarms.docker(), plan.original());
         Set<String> directories = changes.directories();
@@ -167,7 +180,7 @@ record WritableLayers(MigrationSwarms swarms) {
         }
     }
 
-    /// Cuts a directory's tar archive after its first entry, which has the directory's owner and mode.
+    /// Truncates a directory's tar archive after the first entry, which holds the directory's owner and mode.
     private static InputStream truncateAfterRoot(InputStream archive) throws IOException {
         var head = new ByteArrayOutputStream();
         String block;
@@ -182,7 +195,7 @@ record WritableLayers(MigrationSwarms swarms) {
         return new ByteArrayInputStream(head.toByteArray());
     }
 
-    /// Removes the staging containers of these projects, also those that a killed command has left.
+    /// Removes the staging containers of the given compose projects, including leftovers of a killed command.
     void removeStaging(Set<String> projects) throws IOException {
         RequestPath path =
                 RequestPath.of(Operation.CONTAINER_LIST).with("all", true).filter("label", Inventory.TEMPORARY_LABEL);

@@ -12,8 +12,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Watches a service until its tasks match its spec and have been stable for the monitoring period.
+/// Polls a service and displays the progress, until the tasks match the spec and have been stable for the
+/// monitoring period.
 public final class Convergence {
+    /// The time for which tasks must be stable if the spec has no `UpdateConfig.Monitor`.
     private static final Duration DEFAULT_MONITOR_PERIOD = Duration.ofSeconds(5);
 
     private final ClientSession session;
@@ -25,7 +27,9 @@ public final class Convergence {
     private boolean converged;
     private boolean rollback;
     private Duration monitorPeriod = DEFAULT_MONITOR_PERIOD;
+    /// The status message of a completed rollback, which is printed last; empty without a rollback.
     private String rollbackMessage = "";
+    /// The last displayed reasons why the service's update is waiting.
     private String displayedWaitReasons = "";
 
     private Convergence(ClientSession session, ProgressDisplay display, String service) throws CommandFailure {
@@ -35,8 +39,10 @@ public final class Convergence {
         this.service = service;
     }
 
-    /// @param service its id or name, for requests and messages
-    /// @throws CommandFailure if the service's update was paused
+    /// Blocks until the service has converged, and displays the progress unless `quiet` is set.
+    ///
+    /// @param service the service's id or name, for requests and messages
+    /// @throws CommandFailure if the service's update or rollback was paused
     public static void await(ClientSession session, String service, boolean quiet) throws CommandFailure, IOException {
         var display = new ProgressDisplay(session.out(), session.isTerminal(), quiet);
         var convergence = new Convergence(session, display, service);
@@ -50,6 +56,7 @@ public final class Convergence {
         }
     }
 
+    /// Fetches the service and tasks once, updates the display, and returns whether the wait is over.
     private boolean poll() throws CommandFailure, IOException {
         JsonObject serviceJson =
                 engine.get(RequestPath.of(Operation.SERVICE_INSPECT, service).with("insertDefaults", false));
@@ -80,6 +87,9 @@ public final class Convergence {
         return converged ? onConverged(serviceJson) : onNotConverged();
     }
 
+    /// Tracks from the service's `UpdateStatus` whether a rollback is in progress.
+    ///
+    /// @throws CommandFailure if the update or rollback is paused
     private void onUpdateStatus(JsonObject status) throws CommandFailure {
         String message = status.text("Message");
         switch (status.text("State")) {
@@ -100,6 +110,8 @@ public final class Convergence {
         }
     }
 
+    /// Starts or continues the countdown of the monitoring period. Returns true only for a job, which needs no
+    /// monitoring.
     private boolean onConverged(JsonObject serviceJson) {
         if (serviceJson.has("JobStatus")) {
             // A completed job stays completed.
@@ -120,6 +132,7 @@ public final class Convergence {
         return false;
     }
 
+    /// Resets the monitoring period, and returns false so that polling continues.
     private boolean onNotConverged() {
         if (convergedAt != null) {
             display.updateLine("verify", "Detected task failure");

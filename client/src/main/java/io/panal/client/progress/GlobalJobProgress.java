@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// A global job: counts completed tasks on the nodes that existed when it began.
+/// Displays the progress of a global job: counts the completed tasks on the nodes that existed when the job began.
 final class GlobalJobProgress implements ServiceProgress {
     private final ProgressDisplay display;
     private final long iteration;

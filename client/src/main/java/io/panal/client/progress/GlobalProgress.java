@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// A line for each node with a task.
+/// Displays the progress of a global service, with a line for each node that has a task.
 final class GlobalProgress implements ServiceProgress {
     private final ProgressDisplay display;
     private boolean started;

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// A replicated job: its completed and active tasks, and a line for each.
+/// Displays the progress of a replicated job: the numbers of completed and active tasks, and a line for each task.
 final class JobProgress implements ServiceProgress {
     private final ProgressDisplay display;
     private final long iteration;

@@ -16,21 +16,26 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/// Explains why tasks of a service do not run.
+/// Explains to the user why tasks of a service do not run, from task errors and the scheduler's reasons for each
+/// node.
 public final class MissingTaskReasons {
     private static final int LISTED_TASKS_MAX = 5;
 
     private final EngineClient engine;
     private final Instant now;
 
+    /// Creates an explainer that queries `engine` for details.
+    ///
+    /// @param now the reference time for the ages in the messages
     public MissingTaskReasons(EngineClient engine, Instant now) {
         this.engine = engine;
         this.now = now;
     }
 
-    /// Returns a line for each missing task. If no node accepts a task, a line for each node follows.
+    /// Returns a line that explains each missing task of a service, for at most five tasks. If no node accepts a
+    /// task, a line for each node follows.
     ///
-    /// @return empty if all tasks run and no update is in progress
+    /// @return no lines if all tasks run and no update is in progress
     public List<String> explain(JsonObject service, ProgressState progress) throws IOException {
         List<String> lines = new ArrayList<>();
         String name = service.text("Spec.Name");
@@ -59,8 +64,9 @@ public final class MissingTaskReasons {
         return lines;
     }
 
-    /// The error of the newest task that has failed. The tasks that cause a rollback are not of the present
-    /// specification, so no other line names them.
+    /// Returns the error of the service's most recently failed task, as the cause of a rollback.
+    ///
+    /// The tasks that cause a rollback do not have the current spec, so no other line mentions the failure.
     public Optional<String> explainRollback(JsonObject service) throws IOException {
         RequestPath all = RequestPath.of(Operation.TASK_LIST).filters(Map.of("service", List.of(service.text("ID"))));
         return engine.list(all).stream()
@@ -69,26 +75,31 @@ public final class MissingTaskReasons {
                 .map(task -> service.text("Spec.Name") + taskNameSuffix(task) + ": " + describeSlot(List.of(task)));
     }
 
-    /// A task that was killed after its grace period has an error too, and so has one that waits to be stopped.
+    /// Returns whether the task has an error and is neither running nor shut down.
+    ///
+    /// An error alone is no failure: a task that was killed after the grace period has an error too, as does a
+    /// task that waits to be stopped.
     public static boolean hasFailed(JsonObject task) {
         return !task.text("Status.Err").isEmpty()
                 && !List.of("shutdown", "running").contains(task.text("Status.State"));
     }
 
-    /// The end of a task's name; empty for a job's first task while it has no node.
+    /// Returns the suffix of a task's name: a dot, and the slot or short node id. Empty for a job's first task
+    /// before a node is assigned.
     private static String taskNameSuffix(JsonObject task) {
         String place =
                 task.number("Slot") == 0 ? Text.shortId(task.text("NodeID")) : Long.toString(task.number("Slot"));
         return place.isEmpty() ? "" : "." + place;
     }
 
-    /// Whether no node accepts the task.
+    /// Returns whether the task is pending because the scheduler found no suitable node.
     private static boolean isUnschedulable(JsonObject task) {
         return task.text("Status.State").equals("pending")
                 && TaskStatus.Reason.fromMessage(task.text("Status.Err")) == TaskStatus.Reason.NO_SUITABLE_NODE;
     }
 
-    /// The state of the newest task, or the error of the one before it.
+    /// Describes the state of a slot's newest task, with the task's error or else the error of the last failed
+    /// predecessor.
     private String describeSlot(List<JsonObject> slotTasks) {
         JsonObject task = slotTasks.getFirst();
         String state = task.text("Status.State");
@@ -114,7 +125,8 @@ public final class MissingTaskReasons {
                 : "%s, %s (%s)".formatted(state, message, since);
     }
 
-    /// Why each node refuses a task; Docker daemons do not provide this.
+    /// Returns a line for each node that says why the node rejects the service's tasks. Docker daemons do not
+    /// provide these reasons.
     private List<String> fetchNodeReasons(JsonObject service) throws IOException {
         List<String> lines = new ArrayList<>();
         try {

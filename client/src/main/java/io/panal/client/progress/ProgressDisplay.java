@@ -5,37 +5,45 @@ import java.io.PrintStream;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// Lines that change in place on a terminal. Elsewhere each change of a line without a bar is printed as a new
-/// line.
+/// Prints named progress lines that are updated in place on a terminal. Without a terminal, each update is printed
+/// as a new line, and updates with a progress bar are omitted.
 ///
 /// Uses the control sequences of docker's `jsonmessage`.
 public final class ProgressDisplay {
     private static final int BAR_WIDTH = 50;
+    /// The terminal width, in columns, up to which progress bars are omitted.
     private static final int NARROW_TERMINAL_WIDTH = 110;
 
     private final PrintStream out;
     private final boolean terminal;
     private final boolean quiet;
     private final Map<String, Integer> rowsByName = new LinkedHashMap<>();
+    /// The cached terminal width in columns; 0 until first needed.
     private int width;
 
+    /// Creates a progress display that prints to `out`.
+    ///
+    /// @param terminal whether `out` is a terminal, on which lines can be redrawn
+    /// @param quiet whether to suppress all output
     public ProgressDisplay(PrintStream out, boolean terminal, boolean quiet) {
         this.out = out;
         this.terminal = terminal;
         this.quiet = quiet;
     }
 
-    /// Changes the line with this name.
+    /// Sets the text of the progress line `name`, and adds the line if new.
     public void updateLine(String name, String text) {
         renderLine(name, text, "");
     }
 
-    /// Changes the line with this name, and adds a bar.
+    /// Sets the text of the progress line `name`, followed by a progress bar for `current` of `total`.
     public void updateBar(String name, String text, long current, long total) {
         updateBar(name, text, current, total, "");
     }
 
-    /// Changes the line with this name, and adds a bar with numbers.
+    /// Sets the text of the progress line `name`, followed by a progress bar and the numbers `current/total`.
+    ///
+    /// @param unit the unit printed after the numbers; empty omits the numbers
     public void updateBar(String name, String text, long current, long total, String unit) {
         String numbers = unit.isEmpty() ? "" : " " + current + "/" + total + " " + unit;
         renderLine(name, text, current <= 0 && total <= 0 ? "" : formatBar(current, total) + numbers + " ");
@@ -89,7 +97,9 @@ public final class ProgressDisplay {
         out.flush();
     }
 
-    /// Prints a permanent line; the lines before it no longer change.
+    /// Prints a permanent line, after which the earlier progress lines are no longer updated.
+    ///
+    /// @param name the line's prefix; empty for none
     public synchronized void printMessage(String name, String text) {
         if (quiet) {
             return;

@@ -6,29 +6,32 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// Checks repeatedly whether something is finished. An interrupt ends only the checks.
+/// Polls until an operation in the swarm is finished. Ctrl-C stops only the polling, not the operation.
 public final class ProgressPoller {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     private ProgressPoller() {}
 
-    /// One check.
+    /// A callback that checks once whether the awaited operation is finished.
     @FunctionalInterface
     public interface CompletionCheck {
-        /// @return whether it is finished
+        /// Returns whether the awaited operation is finished, so that polling can stop.
         boolean isDone() throws CommandFailure, IOException;
     }
 
-    /// If the user interrupts, the process exits with 0, as docker does, because the operation continues.
+    /// Polls until the check reports completion. On Ctrl-C the process exits with 0, as docker does, because the
+    /// operation continues.
     ///
-    /// @param onInterrupt prints a message if the user interrupts
+    /// @param onInterrupt a callback that prints a message on Ctrl-C
     public static void pollUntil(ClientSession session, CompletionCheck check, Runnable onInterrupt)
             throws CommandFailure, IOException {
         pollUntil(session, check, 0, onInterrupt);
     }
 
-    /// @param exitCode the exit code if the user interrupts
-    /// @param onInterrupt prints a message in that case
+    /// Polls every 200 ms until the check reports completion or the thread is interrupted.
+    ///
+    /// @param exitCode the process's exit code on Ctrl-C
+    /// @param onInterrupt a callback that prints a message on Ctrl-C
     public static void pollUntil(ClientSession session, CompletionCheck check, int exitCode, Runnable onInterrupt)
             throws CommandFailure, IOException {
         var watching = new AtomicBoolean(true);

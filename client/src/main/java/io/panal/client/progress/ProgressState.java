@@ -14,14 +14,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// A service's progress.
+/// A snapshot of how many of a service's desired tasks run, and which tasks are missing.
 ///
-/// @param running tasks that run or have finished successfully
-/// @param desired tasks that should run
-/// @param lacking slots or nodes without such a task, each with its tasks, newest first
-/// @param failure why the remaining tasks will never run; empty if they still may
+/// @param running the number of tasks that run or have finished successfully
+/// @param desired the number of tasks that should run
+/// @param lacking the task history, newest first, of each slot or node that has no such task
+/// @param failure the reason why the remaining tasks will never run; empty if the tasks may still start
 public record ProgressState(long running, long desired, List<List<JsonObject>> lacking, String failure) {
 
+    /// The failure message for a service whose command keeps exiting with status 0 and being restarted.
     private static final String RESTART_LOOP_MESSAGE =
             "its command ends with status 0, and the swarm starts it again and again: to"
                     + " run it once, write `restart: on-failure` in the compose file, or use `--restart-condition on-failure`";
@@ -30,15 +31,18 @@ public record ProgressState(long running, long desired, List<List<JsonObject>> l
         lacking = List.copyOf(lacking);
     }
 
-    /// Such as `2 of 3 tasks`. The old tasks of an update that waits are not counted, though they still serve.
+    /// Formats a service's task count, such as `2 of 3 tasks`. While an update is waiting, the text says
+    /// `new tasks`, because the old tasks still serve but are not counted.
     public static String formatTaskCount(long running, long desired, JsonObject service) {
         boolean keepsOldTasks = service.has("Waits")
                 && List.of("updating", "rollback_started").contains(service.text("UpdateStatus.State"));
         return running + " of " + desired + (keepsOldTasks ? " new tasks" : " tasks");
     }
 
-    /// @param tasks the tasks of the current specification, including ended ones
-    /// @param activeNodes ids of nodes that are not down
+    /// Computes the progress of a service or job from the tasks' states.
+    ///
+    /// @param tasks the tasks of the current spec, including terminated tasks
+    /// @param activeNodes the ids of the nodes that are not down
     public static ProgressState of(JsonObject service, List<JsonObject> tasks, Set<String> activeNodes) {
         JsonObject mode = service.tree("Spec.Mode");
         if (mode.has("ReplicatedJob") || mode.has("GlobalJob")) {
@@ -78,7 +82,8 @@ public record ProgressState(long running, long desired, List<List<JsonObject>> l
         return new ProgressState(Math.min(running, desired), desired, lacking, failure);
     }
 
-    /// How many of [#running] have in fact completed, and get no successor; 0 for a job.
+    /// Returns how many of the tasks counted in [#running] have in fact completed and will not be replaced; 0 for
+    /// a job.
     public static long countFinished(JsonObject service, List<JsonObject> tasks) {
         boolean isGlobal = service.has("Spec.Mode.Global");
         return isGlobal || service.has("Spec.Mode.Replicated")
@@ -88,7 +93,7 @@ public record ProgressState(long running, long desired, List<List<JsonObject>> l
                 : 0;
     }
 
-    /// Ids of nodes that are not down. Whether tasks on other nodes run is unknown.
+    /// Fetches the ids of the nodes that are not down. The state of tasks on the other nodes is unknown.
     public static Set<String> activeNodes(EngineClient engine) throws IOException {
         var active = new HashSet<String>();
         for (JsonObject node : engine.list(Operation.NODE_LIST)) {
@@ -99,7 +104,7 @@ public record ProgressState(long running, long desired, List<List<JsonObject>> l
         return active;
     }
 
-    /// Whether the service is global, and wants no task.
+    /// Returns whether a global service, or a global job without a schedule, has no desired task on any node.
     public boolean hasNoEligibleNode(JsonObject service) {
         return desired == 0
                 && (service.has("Spec.Mode.Global")
@@ -107,12 +112,13 @@ public record ProgressState(long running, long desired, List<List<JsonObject>> l
                                 && !service.strings("Spec.Labels").containsKey(Label.SCHEDULE.key())));
     }
 
-    /// Whether all wanted tasks run.
+    /// Returns whether all desired tasks run or have finished, without a permanent failure.
     public boolean isDone() {
         return running >= desired && failure.isEmpty();
     }
 
-    /// Whether the task is from an earlier attempt with the same specification, which the update repeats.
+    /// Returns whether the task predates the running update. Such a task is from an earlier attempt with the same
+    /// spec, which the update retries.
     private static boolean awaitsUpdate(JsonObject service, JsonObject task) {
         return service.text("UpdateStatus.State").equals("updating")
                 && service.has("UpdateStatus.StartedAt")
@@ -120,13 +126,15 @@ public record ProgressState(long running, long desired, List<List<JsonObject>> l
                         .isBefore(Instant.parse(service.text("UpdateStatus.StartedAt")));
     }
 
+    /// Returns the state and message of a paused update or rollback; otherwise an empty string.
     private static String pauseReason(JsonObject service) {
         String state = service.text("UpdateStatus.State");
         boolean paused = state.equals("paused") || state.equals("rollback_paused");
         return paused ? state.replace('_', ' ') + ": " + service.text("UpdateStatus.Message") : "";
     }
 
-    /// A job needs completed tasks; a scheduled job runs later.
+    /// Computes a job's progress from the completed tasks of the current iteration. A scheduled job runs later,
+    /// and counts as done.
     private static ProgressState ofJob(JsonObject service, List<JsonObject> tasks) {
         if (service.strings("Spec.Labels").containsKey(Label.SCHEDULE.key())) {
             return new ProgressState(0, 0, List.of(), "");
@@ -156,7 +164,7 @@ public record ProgressState(long running, long desired, List<List<JsonObject>> l
         return new ProgressState(completed, desired, lacking, completed >= desired ? "" : failure);
     }
 
-    /// Tasks by slot, or by node for global services, newest first.
+    /// Groups tasks by slot, or by node for a global service, with the newest task first in each group.
     private static Map<String, List<JsonObject>> groupBySlotOrNode(List<JsonObject> tasks, boolean isGlobal) {
         Map<String, List<JsonObject>> places = new TreeMap<>();
         for (JsonObject task : tasks) {
@@ -170,8 +178,11 @@ public record ProgressState(long running, long desired, List<List<JsonObject>> l
         return places;
     }
 
-    /// Whether the service looks like one that is meant to run once, as it would under compose. Some programs end
-    /// once after their setup, and a service with a condition or delay of its own repeats on purpose.
+    /// Returns whether the service seems meant to run once, as under compose: there is no restart policy, and the
+    /// slot's last two terminated tasks exited with 0.
+    ///
+    /// One exit is not enough, because some programs exit once after setup. A service with an explicit restart
+    /// condition or delay repeats on purpose.
     private static boolean keepsCompleting(JsonObject service, List<JsonObject> slotTasks) {
         List<JsonObject> ended = slotTasks.stream()
                 .filter(task -> TaskStateRanks.actualRank(task) > TaskStateRanks.RUNNING)
@@ -182,16 +193,17 @@ public record ProgressState(long running, long desired, List<List<JsonObject>> l
                 && ended.stream().allMatch(task -> TaskStateRanks.actualRank(task) == TaskStateRanks.COMPLETE);
     }
 
-    /// Whether one of the tasks should run.
+    /// Returns whether any task of a slot or node has a desired state of `running` or earlier.
     private static boolean isDesired(List<JsonObject> slotTasks) {
         return slotTasks.stream().anyMatch(task -> TaskStateRanks.desiredRank(task) <= TaskStateRanks.RUNNING);
     }
 
-    /// Whether the last task completed and will not be replaced.
+    /// Returns whether the newest task of a slot or node has completed and will not be replaced.
     private static boolean isFinished(List<JsonObject> slotTasks) {
         return !isDesired(slotTasks) && TaskStateRanks.actualRank(slotTasks.getFirst()) == TaskStateRanks.COMPLETE;
     }
 
+    /// Returns whether the newest task of a slot or node has failed or was rejected, and will not be replaced.
     private static boolean hasFailed(List<JsonObject> slotTasks) {
         return !isDesired(slotTasks)
                 && (slotTasks.getFirst().text("Status.State").equals("failed")

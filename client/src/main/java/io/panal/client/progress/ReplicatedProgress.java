@@ -7,7 +7,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// A line for each slot. Slots are numbered without gaps, in the order in which they appeared.
+/// Displays the progress of a replicated service, with a line for each slot. The lines are numbered without gaps,
+/// in the order in which the slots appeared.
 final class ReplicatedProgress implements ServiceProgress {
     private final ProgressDisplay display;
     private final Map<Long, Integer> lineNumbersBySlot = new HashMap<>();

@@ -5,16 +5,21 @@ import io.panal.client.session.CommandFailure;
 import java.util.List;
 import java.util.Set;
 
-/// The progress of a service with a certain mode.
+/// Displays the task progress of a service. Each service mode has one implementation.
 sealed interface ServiceProgress permits ReplicatedProgress, GlobalProgress, JobProgress, GlobalJobProgress {
-    /// The maximum number of tasks with their own line.
+    /// The largest number of tasks for which each task gets a separate progress line.
     int TASK_LINES_MAX = 20;
 
-    /// Shows the tasks' progress.
+    /// Redraws the progress from the current service and tasks.
     ///
-    /// @return whether all tasks are in their wanted state
+    /// @param activeNodes the ids of the nodes that are not down
+    /// @param rollback whether a rollback is being displayed
+    /// @return whether all tasks are in the desired state
     boolean update(JsonObject service, List<JsonObject> tasks, Set<String> activeNodes, boolean rollback);
 
+    /// Returns the progress display for the service's mode.
+    ///
+    /// @throws CommandFailure if the mode is unknown
     static ServiceProgress of(JsonObject service, ProgressDisplay display) throws CommandFailure {
         JsonObject mode = service.tree("Spec.Mode");
         if (mode.has("Replicated")) {

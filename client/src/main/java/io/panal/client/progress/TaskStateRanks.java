@@ -10,14 +10,14 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// A task's states in their order.
+/// Ranks the Engine API's task states in lifecycle order, to compare tasks and draw progress bars.
 final class TaskStateRanks {
     static final int RUNNING = 9;
     static final int COMPLETE = 10;
 
-    /// Prefers the task with the lower state.
+    /// Orders tasks by actual state, the earliest lifecycle state first.
     static final Comparator<JsonObject> BY_STATE = Comparator.comparingInt(TaskStateRanks::actualRank);
-    /// Prefers the task with the lower desired state, then the one with the lower state.
+    /// Orders tasks by desired state and then by actual state, the earliest lifecycle state first.
     static final Comparator<JsonObject> BY_DESIRED_STATE =
             Comparator.comparingInt(TaskStateRanks::desiredRank).thenComparing(BY_STATE);
 
@@ -26,7 +26,7 @@ final class TaskStateRanks {
 
     private TaskStateRanks() {}
 
-    /// The state's position in this order; zero if it is unknown.
+    /// Returns a task state's position in the lifecycle, from 1 for `new`; 0 for an unknown state.
     static int rank(String state) {
         return switch (state) {
             case "new" -> 1;
@@ -62,7 +62,9 @@ final class TaskStateRanks {
         return desiredRank(task) <= RUNNING && actualRank(task) == RUNNING;
     }
 
-    /// Shows a task on its line: its error, or its state with a bar.
+    /// Updates a task's progress line with the task's error, or else with the state and a progress bar.
+    ///
+    /// @param includesEnded whether to show the state of a stopping or terminated task too
     static void showTask(ProgressDisplay display, String name, JsonObject task, boolean includesEnded) {
         String error = task.text("Status.Err");
         if (!error.isEmpty()) {
@@ -80,9 +82,9 @@ final class TaskStateRanks {
         display.updateLine("overall progress", start + running + " out of " + desired + " tasks");
     }
 
-    /// One task for each place, ordered by the places.
+    /// Selects one task for each slot or node, sorted by that key. Ignores tasks with an unknown state.
     ///
-    /// @param preference the order in which the tasks of one place are preferred
+    /// @param preference the order of preference among the tasks with the same key
     static <P extends Comparable<P>> Map<P, JsonObject> selectOnePerKey(
             Stream<JsonObject> tasks, Function<JsonObject, P> keyOf, Comparator<JsonObject> preference) {
         return tasks.filter(TaskStateRanks::hasKnownStates)

@@ -1,6 +1,6 @@
-/// Shows the swarm's progress like the docker client.
+/// Displays the progress of swarm operations, such as a service update, as the docker client does.
 ///
-/// **Invariant:** only reads; the operation continues when the user stops watching.
+/// **Invariant:** this package only reads; the operation continues when the user stops watching.
 @NullMarked
 package io.panal.client.progress;
 

@@ -4,13 +4,14 @@ import io.panal.client.json.JsonObject;
 import java.util.Collection;
 import java.util.List;
 
-/// Names the addresses from which the requests of routes reach an application, for its list of trusted proxies.
+/// Describes the source addresses from which Panal's proxy reaches an application, for the application's list of
+/// trusted proxies.
 public final class ProxySource {
     private ProxySource() {}
 
-    /// Returns a note for a user who replaces Traefik.
+    /// Returns a note for a user who replaces Traefik, which names the ingress subnets to add as trusted proxies.
     ///
-    /// @param networks the networks of Panal's swarm; empty if they are unknown
+    /// @param networks the networks of Panal's swarm; empty if unknown
     public static String describe(Collection<JsonObject> networks) {
         List<String> subnets = networks.stream()
                 .filter(network -> network.isTrue("Ingress"))

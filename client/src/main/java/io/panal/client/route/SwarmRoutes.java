@@ -15,28 +15,30 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// The swarm's routes, as commands and the dashboard see them.
+/// Fetches the status of the swarm's HTTPS routes for the command line and the dashboard.
 public final class SwarmRoutes {
 
     private SwarmRoutes() {}
 
-    /// What the leader and the nodes know.
+    /// The status of all routes, combined from the leader and the nodes' proxies.
     ///
     /// @param routes objects of [io.panal.core.route.RouteStatus], with `ClosedPort` if a task does not listen,
-    ///     and with their [io.panal.core.health.TrafficStatus] as `Traffic`
+    ///     and with the route's [io.panal.core.health.TrafficStatus] as `Traffic`
     /// @param nodes the nodes that do not serve the routes, with `Hostname` and `Problem`
     public record StatusReport(List<JsonObject> routes, List<JsonObject> nodes) {
-        /// A sentence for each of the nodes.
+        /// Returns an error message for each node that does not serve the routes.
         public List<String> nodeProblems() {
             return nodes.stream().flatMap(node -> nodeProblem(node).stream()).toList();
         }
     }
 
-    /// Asks every node if there are routes; a silent one takes 5 s. Docker's daemon has none.
+    /// Fetches all routes and, if any exist, the proxy status of every node. An unresponsive node delays the
+    /// result by 5 s. Docker's daemon has no routes.
     public static StatusReport fetchStatus(EngineClient engine) throws IOException {
         return fetchStatus(engine, listRoutes(engine));
     }
 
+    /// Fetches the proxy status of every node, and adds `ClosedPort` and `Traffic` to each of `routes` in place.
     public static StatusReport fetchStatus(EngineClient engine, List<JsonObject> routes) throws IOException {
         List<JsonObject> nodes = routes.isEmpty() ? List.of() : engine.list(Operation.ROUTE_PROXIES);
         Map<String, String> closed = new HashMap<>();
@@ -52,7 +54,8 @@ public final class SwarmRoutes {
                 routes, nodes.stream().filter(node -> nodeProblem(node).isPresent()).toList());
     }
 
-    /// By the route's name. Release 0.2.0 has no figures, nor has a swarm that is changing its leader.
+    /// Fetches the traffic statistics, by route name. Returns an empty map for a daemon of release 0.2.0, and
+    /// during a leader change.
     private static Map<String, JsonObject> fetchTraffic(EngineClient engine) throws IOException {
         try {
             Map<String, JsonObject> byName = new HashMap<>();
@@ -74,13 +77,15 @@ public final class SwarmRoutes {
         }
     }
 
+    /// Returns the error of a node's proxy, prefixed with the hostname; empty if the node serves the routes.
     public static Optional<String> nodeProblem(JsonObject node) {
         return Optional.of(node.text("Problem"))
                 .filter(text -> !text.isEmpty())
                 .map(text -> "node %s: %s".formatted(node.text("Hostname"), text));
     }
 
-    /// What needs a person's attention; a certificate that is on its way does not, nor a service without tasks.
+    /// Returns the route's problem that needs an operator's attention: a certificate error, a closed port or
+    /// failing requests. A pending certificate and a service without tasks are not problems.
     public static Optional<String> routeProblem(JsonObject route, Instant now) {
         String failure = route.number("Ready") == 0 ? "" : route.text("Traffic.Failure");
         return certificateProblem(route, now)
@@ -88,7 +93,8 @@ public final class SwarmRoutes {
                 .or(() -> failure.isEmpty() ? Optional.empty() : Optional.of(failure));
     }
 
-    /// Which task does not listen on the route's port.
+    /// Returns a message that names a task that does not listen on the route's port; empty if no node reported
+    /// such a task.
     public static Optional<String> closedPort(JsonObject route) {
         return Optional.of(route.text("ClosedPort")).filter(text -> !text.isEmpty());
     }
@@ -108,7 +114,9 @@ public final class SwarmRoutes {
                 .findProblem(now);
     }
 
-    /// Prints the addresses of some services, each with the reason if it does not answer.
+    /// Prints the HTTPS URLs of the selected services, each with the reason if the URL does not work yet.
+    ///
+    /// @param isSelected a filter on service names
     public static void printAddresses(ClientSession session, Predicate<String> isSelected)
             throws CommandFailure, IOException {
         for (JsonObject route : fetchStatus(session.engine()).routes()) {

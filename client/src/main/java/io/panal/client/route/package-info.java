@@ -1,6 +1,6 @@
-/// The state of the swarm's routes.
+/// Reads and describes the status of the swarm's HTTPS routes.
 ///
-/// **Invariant:** only reads.
+/// **Invariant:** this package only reads from the daemon.
 @NullMarked
 package io.panal.client.route;
 

@@ -6,35 +6,38 @@ import java.io.PrintStream;
 import java.time.Duration;
 import java.time.Instant;
 
-/// What work on a swarm needs from whoever has asked for it: a daemon, a place to print, and time.
+/// The environment that the command line or a server provides to a client operation: the daemon connection, output
+/// streams and a clock.
 public interface ClientSession {
-    /// The daemon. Nothing is sent before the first request.
+    /// Returns the Engine API client for the session's daemon. Nothing is sent before the first request.
     ///
-    /// @throws CommandFailure if its address is invalid
+    /// @throws CommandFailure if the daemon's address is invalid
     EngineClient engine() throws CommandFailure;
 
-    /// Sends requests to the same daemon in parallel.
+    /// Returns the executor that sends requests to the session's daemon in parallel.
     ParallelRequests requests() throws CommandFailure;
 
-    /// For results.
+    /// Returns the stream for results, such as stdout.
     PrintStream out();
 
-    /// For warnings and errors.
+    /// Returns the stream for warnings and errors, such as stderr.
     PrintStream err();
 
-    /// Whether the output goes to a terminal.
+    /// Returns whether [#out] writes to a terminal.
     boolean isTerminal();
 
-    /// Whether differences are printed without their values, because something was decrypted.
+    /// Returns whether printed diffs must omit values, because some input was decrypted.
     default boolean isHidingValues() {
         return false;
     }
 
+    /// Returns the current wall-clock time.
     Instant now();
 
-    /// Monotonic time for timeouts, because the clock may be changed.
+    /// Returns the monotonic time since an arbitrary origin. Timeouts use this time, because the wall clock may be
+    /// changed.
     Duration monotonicTime();
 
-    /// Waits before checking again.
+    /// Sleeps for `duration`, between two polls.
     void pause(Duration duration) throws InterruptedException;
 }

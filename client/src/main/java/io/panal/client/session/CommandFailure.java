@@ -1,6 +1,6 @@
 package io.panal.client.session;
 
-/// A command failed. The message is for the user.
+/// Signals that a client command has failed, with a message for the user and an exit code. Has no stack trace.
 public final class CommandFailure extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -11,23 +11,23 @@ public final class CommandFailure extends Exception {
         this.exitCode = exitCode;
     }
 
-    /// A failure with exit code 1.
+    /// Creates a failure with a message for the user and exit code 1.
     public static CommandFailure because(String message) {
         return new CommandFailure(message, 1);
     }
 
-    /// A failure with this exit code.
+    /// Creates a failure with a message for the user and a specific exit code.
     public static CommandFailure withExitCode(int exitCode, String message) {
         return new CommandFailure(message, exitCode);
     }
 
-    /// The text, never null.
+    /// Returns the message for the user, never null.
     public String text() {
         String message = getMessage();
         return message == null ? "" : message;
     }
 
-    /// The program's exit code.
+    /// Returns the code with which the process should exit.
     public int exitCode() {
         return exitCode;
     }

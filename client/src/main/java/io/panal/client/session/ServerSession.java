@@ -9,12 +9,14 @@ import java.io.PrintStream;
 import java.time.Duration;
 import java.time.Instant;
 
-/// For work that a server does for others: it has one daemon, and prints results and warnings to one stream.
+/// A [ClientSession] for operations that a server runs on behalf of users. Connects to one fixed daemon, and
+/// prints results and warnings to the same stream.
 public final class ServerSession implements ClientSession, AutoCloseable {
     private final EngineClient engine;
     private final ParallelRequests requests;
     private final PrintStream output;
 
+    /// Creates a session with `daemon` that prints both results and warnings to `output`.
     public ServerSession(DaemonAddress daemon, PrintStream output) {
         this.engine = new EngineClient(() -> new HttpConnection(daemon), "");
         this.requests = new ParallelRequests(engine, ParallelRequests.CONNECTIONS);

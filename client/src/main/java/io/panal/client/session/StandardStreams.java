@@ -10,15 +10,15 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/// Whether the standard streams are connected to a terminal.
+/// Provides terminal functions for stdin, stdout and stderr: TTY detection, terminal width and hidden input.
 public final class StandardStreams {
     private static final int DEFAULT_WIDTH = 80;
 
     private StandardStreams() {}
 
-    /// Whether a stream of this process is a terminal.
+    /// Returns whether a standard stream of this process is a terminal.
     ///
-    /// @param stream 0 for input, 1 for output, 2 for errors
+    /// @param stream the file descriptor: 0 for stdin, 1 for stdout, 2 for stderr
     public static boolean isTerminal(int stream) {
         try {
             String target =
@@ -33,7 +33,7 @@ public final class StandardStreams {
         }
     }
 
-    /// The width of the terminal at standard input; 80 without one.
+    /// Returns the width in columns of the terminal at stdin; 80 without a terminal.
     public static int width() {
         if (!isTerminal(0)) {
             return DEFAULT_WIDTH;
@@ -51,7 +51,8 @@ public final class StandardStreams {
         }
     }
 
-    /// Reads a line of input. On a terminal it prints a prompt and hides the input.
+    /// Reads one line, such as a password, and strips the surrounding whitespace. On a terminal, prints the prompt
+    /// and disables the echo.
     public static String readSecret(InputStream in, PrintStream err, String prompt) throws IOException {
         boolean hidden = isTerminal(0);
         if (hidden) {
@@ -85,9 +86,10 @@ public final class StandardStreams {
         }
     }
 
-    /// Runs a program with this process's streams.
+    /// Runs a program with this process's stdin, stdout and stderr, and waits for the program to exit.
     ///
-    /// @return its exit code
+    /// @return the program's exit code
+    /// @throws CommandFailure with exit code 130 if the thread is interrupted
     public static int runInForeground(List<String> command) throws CommandFailure, IOException {
         try {
             return new ProcessBuilder(command).inheritIO().start().waitFor();

@@ -1,6 +1,7 @@
-/// What the command line and the dashboard's server give to the work that they share. Start at [ClientSession].
+/// Defines the environment of the client code that the command line and the dashboard's server share: daemon
+/// connection, output streams and clock. Start at [ClientSession].
 ///
-/// **Invariant:** knows no flags and no commands.
+/// **Invariant:** this package depends on no flags and no commands.
 @NullMarked
 package io.panal.client.session;
 

@@ -25,10 +25,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/// A compose file that somebody typed into a browser. Its two texts are all the files and variables that it can reach.
+/// A compose file that a user has entered in the dashboard. Parsing can access only `text` and `variables`, never
+/// the server's files or environment.
 ///
 /// @param variables the variables in the format of `.env`
 public record EditedComposeFile(String stack, String text, String variables) {
+    /// The fictitious project directory under which the parser finds the two edited texts.
     private static final String VIRTUAL_DIRECTORY = "/(page)";
     private static final String COMPOSE_PATH = VIRTUAL_DIRECTORY + "/compose.yaml";
     private static final String DOT_ENV_PATH = VIRTUAL_DIRECTORY + "/.env";
@@ -38,28 +40,35 @@ public record EditedComposeFile(String stack, String text, String variables) {
     private static final String READS_AS_COMPOSE = "; the page reads it as compose does: to get Docker's result,"
             + " edit the key, or use `panal stack deploy --read-as docker`";
 
-    /// The server shares its memory among all users. This is enough for a range of 5,000 ports.
+    /// Limits the size of the expanded project, in characters, because all users share the server's memory. The
+    /// limit allows a range of 5,000 ports.
     private static final long EXPANDED_SIZE_MAX = 4_000_000;
 
-    /// An error or warning.
+    /// An error or warning for the dashboard's editor.
     ///
-    /// @param line the line of the compose file; zero if it is about something else
+    /// @param line the line number in the compose file; zero if the note refers to no line of that file
     public record Note(int line, String text) {}
 
-    /// @param plan empty if there are problems
-    /// @param keptVariables the variables that are no secret's content
+    /// The result of parsing and planning an edited compose file.
+    ///
+    /// @param plan the stack plan; empty if there are problems
+    /// @param keptVariables the `.env` text to store, without the variables that hold secrets
     record PlanResult(Optional<StackPlan> plan, List<Note> problems, List<Note> warnings, String keptVariables) {}
 
-    /// One file at a time, so that many requests together need no more memory than one. This waits for no manager.
+    /// Parses this file and plans the stack's deployment.
+    ///
+    /// A global lock admits one file at a time, so that concurrent requests need no more memory than a single
+    /// request. No manager is contacted under the lock.
     PlanResult plan(RunningStack running) {
         synchronized (EditedComposeFile.class) {
             return planLocked(running);
         }
     }
 
-    /// Returns a warning for each way in which `docker stack deploy` would read the file differently.
+    /// Returns a warning for each way in which `docker stack deploy` would read this compose file differently.
     ///
-    /// The variables count as exported for Docker, because the user typed them for this file.
+    /// The comparison treats the variables as exported to Docker's environment, because the user entered the
+    /// variables for this file.
     List<Note> compareWithDocker() {
         Set<DockerRule> rules = EnumSet.complementOf(EnumSet.of(DockerRule.NO_DOT_ENV, DockerRule.MERGING));
         synchronized (EditedComposeFile.class) {
@@ -78,12 +87,15 @@ public record EditedComposeFile(String stack, String text, String variables) {
         }
     }
 
+    /// Returns the compose keys whose values change when the file is parsed with the given `docker stack deploy`
+    /// rules; empty if that parsing fails.
     private List<String> findDifferingKeys(ReadResult.Read compose, Set<DockerRule> rules) {
         return readProject(rules) instanceof ReadResult.Read docker
                 ? Projects.differingKeys(compose.project(), docker.project())
                 : List.of();
     }
 
+    /// Parses this compose file, applying the given rules of `docker stack deploy`.
     private ReadResult readProject(Set<DockerRule> rules) {
         var request = new Request(VIRTUAL_DIRECTORY, List.of(COMPOSE_PATH), List.of(), List.of(), Optional.of(stack), new TreeMap<>());
         return Projects.read(request.withRules(rules), this::readVirtualFile, EXPANDED_SIZE_MAX);
@@ -117,6 +129,7 @@ public record EditedComposeFile(String stack, String text, String variables) {
         };
     }
 
+    /// Serves the compose text and the variables to the parser as files, and rejects every other path.
     private FileSource.Result readVirtualFile(String path, int atMostBytes) {
         if (!path.equals(COMPOSE_PATH) && !path.equals(DOT_ENV_PATH)) {
             return new FileSource.Result.Unreadable(NO_FILES_MESSAGE);
@@ -127,8 +140,8 @@ public record EditedComposeFile(String stack, String text, String variables) {
                 : new FileSource.Result.Content(bytes);
     }
 
-    /// A secret whose variable is not given stays as the swarm has it, so that nobody types a password for each
-    /// change.
+    /// Returns the project in which each secret with an unset variable refers to the swarm's existing secret, so
+    /// that the user need not retype passwords for each change.
     private static Mapping withExistingSecrets(ReadResult.Read read, RunningStack running) {
         Mapping all = read.project().mappingAt("secrets");
         Mapping kept = all;
@@ -147,6 +160,7 @@ public record EditedComposeFile(String stack, String text, String variables) {
         return all.entries().isEmpty() ? read.project() : read.project().with("secrets", kept);
     }
 
+    /// Returns the names of the variables that supply the contents of secrets.
     private static Set<String> secretVariables(ReadResult.Read read) {
         Mapping secrets = read.project().mappingAt("secrets");
         return secrets.entries().keySet().stream()
@@ -154,7 +168,8 @@ public record EditedComposeFile(String stack, String text, String variables) {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /// `URL=db://me:${PASSWORD}@db` is kept with the password in it.
+    /// Returns a warning for each secret whose value also occurs in an ordinary variable. For example,
+    /// `URL=db://me:${PASSWORD}@db` would be stored with the password included.
     private static List<Problem> findSecretLeaks(ReadResult.Read read) {
         Set<String> secrets = secretVariables(read);
         List<Problem> warnings = new ArrayList<>();
@@ -175,6 +190,7 @@ public record EditedComposeFile(String stack, String text, String variables) {
         return warnings;
     }
 
+    /// Returns the `.env` text to store in the swarm, which omits the variables that hold secrets.
     private String variablesWithoutSecrets(ReadResult.Read read) {
         Map<String, String> kept = new LinkedHashMap<>(read.environment());
         boolean hasSecret = kept.keySet().removeAll(secretVariables(read));
@@ -206,7 +222,8 @@ public record EditedComposeFile(String stack, String text, String variables) {
         return new Note(isInFile ? problem.place().line() : 0, text.replace(VIRTUAL_DIRECTORY + "/", ""));
     }
 
-    /// Says that all paths exist, so that a refusal names the true reason.
+    /// A [ClientHost] without files, for the dashboard. Reports every path as existing, so that an error names the
+    /// real reason instead of a missing file.
     private record NoHost() implements ClientHost {
         @Override
         public Files readFiles(String path, int atMostBytes) {

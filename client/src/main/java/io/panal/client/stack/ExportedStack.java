@@ -15,13 +15,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The compose file of a stack of Docker or Panal, read again and compared with what runs.
+/// A compose file generated from a running stack of Docker or Panal, and verified by parsing the file and
+/// comparing the result with the stack.
 ///
-/// @param plan what a deployment of the file would ask for; empty if the file is refused
-/// @param differences lines that say why the file is refused, or what its deployment would change
-/// @param notes what the user should know although nothing differs
+/// @param text the compose file in YAML
+/// @param plan the objects that a deployment of the file would request; empty if the file is rejected
+/// @param differences the reasons why the file is rejected, or the changes that a deployment would make
+/// @param notes the caveats for the user that are not differences
 public record ExportedStack(String text, Optional<StackPlan> plan, List<String> differences, List<String> notes) {
-    /// Docker's services have this label while they are stopped for a move.
+    /// The label that marks Docker's services while stopped for a migration by `panal stack move`.
     public static final String MOVE_LABEL = "panal.migration";
 
     public ExportedStack {
@@ -29,10 +31,12 @@ public record ExportedStack(String text, Optional<StackPlan> plan, List<String> 
         notes = List.copyOf(notes);
     }
 
-    /// Changes nothing in the swarm.
+    /// Exports a running stack as a compose file, without changing the swarm.
     ///
     /// @param stack the name of a stack, or else of a service outside any stack
-    /// @param moreServices names of services outside any stack, which the file makes a part of this one
+    /// @param moreServices the names of services outside any stack, which the file adds to this stack
+    /// @throws CommandFailure if the stack does not exist, is stopped for a migration, or may not be deployed by
+    ///     this user
     public static ExportedStack read(ClientSession session, String stack, List<String> moreServices)
             throws CommandFailure, IOException {
         EngineClient engine = session.engine();
@@ -60,10 +64,14 @@ public record ExportedStack(String text, Optional<StackPlan> plan, List<String> 
         return new ExportedStack(text, planned.plan(), differences, notes);
     }
 
+    /// Returns whether the exported file is valid, and a deployment of the file would change nothing.
     public boolean isExact() {
         return differences.isEmpty();
     }
 
+    /// Fetches a service that belongs to no stack.
+    ///
+    /// @param mayBeStack whether the user may have meant a stack, which changes only the error message
     private static JsonObject findStandaloneService(EngineClient engine, String name, boolean mayBeStack)
             throws CommandFailure, IOException {
         JsonObject service = engine.list(Operation.SERVICE_LIST).stream()
@@ -81,9 +89,10 @@ public record ExportedStack(String text, Optional<StackPlan> plan, List<String> 
         return service;
     }
 
-    /// A viewer gets services without their values, and the comparison would not notice it.
+    /// Fails unless the user may deploy the stack. A viewer receives services with redacted values, which the
+    /// export's comparison would not detect.
     ///
-    /// @param stack empty for services outside any
+    /// @param stack the stack's name; empty for services outside any stack
     private static void requireDeployRight(EngineClient engine, String stack) throws CommandFailure, IOException {
         OwnRights rights = OwnRights.read(engine);
         if (!rights.admin() && !rights.deploy().contains(stack)) {
@@ -92,6 +101,8 @@ public record ExportedStack(String text, Optional<StackPlan> plan, List<String> 
         }
     }
 
+    /// Adds a note for each part of a service that a deployment may not reproduce: an image without a digest, or
+    /// an environment variable without a value.
     private static void addNotes(JsonObject spec, List<String> notes) {
         JsonObject container = spec.tree("TaskTemplate.ContainerSpec");
         if (!ImageNames.hasDigest(container.text("Image"))) {

@@ -19,31 +19,38 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// `stack diff`, `deploy` and `rm` for the dashboard. They print to the session as the commands do.
+/// Implements `stack diff`, `stack deploy` and `stack rm` for the dashboard's editor. The operations print the
+/// same output to the session as the commands.
 public record StackEditing(ClientSession session) {
     private static final Duration ROLLOUT_TIMEOUT = Duration.ofMinutes(10);
 
-    /// A stack's file, to be edited.
+    /// A stack's compose file and variables, as loaded into the dashboard's editor.
     ///
-    /// @param origin `kept` if the page deployed it, `written` from the services, or `none` if there is no such
-    ///   stack
-    /// @param revision see [RunningStack#revision]
+    /// @param origin the file's origin: `kept` if stored by a deployment from the dashboard, `written` if
+    ///     generated from the services, or `none` if the stack does not exist
+    /// @param revision the stack's revision; see [RunningStack#revision]
     public record Source(String origin, String text, String variables, String revision) {}
 
-    /// @param prune whether to remove what the file no longer has
+    /// A request from the dashboard to deploy an edited compose file.
+    ///
+    /// @param prune whether to remove the objects that are no longer in the file
     /// @param pull whether to look for newer images under unchanged names
     public record Change(EditedComposeFile file, boolean prune, boolean pull) {}
 
-    /// @param problems why it cannot be deployed
-    /// @param difference the difference as `stack diff` prints it
-    /// @param kept what the file no longer has, and stays
+    /// The preview of a deployment, which the user confirms in the dashboard.
+    ///
+    /// @param problems the errors that prevent the deployment
+    /// @param difference the diff as `stack diff` prints it
+    /// @param kept the objects that are no longer in the file, but will not be removed
     /// @param revision the revision of the stack that was compared
     public record Review(
             List<Note> problems, List<Note> warnings, String difference, List<String> kept, String revision) {}
 
-    /// A change whose file the swarm keeps.
+    /// A confirmed change whose compose file is stored in the swarm, and which is ready to be deployed.
     public record AcceptedChange(StackPlan plan, Change change) {}
 
+    /// Returns a stack's compose file for editing: the stored file if one exists, otherwise a file generated from
+    /// the services. The text is empty for an unknown stack.
     public Source loadSource(String stack) throws CommandFailure, IOException {
         RunningStack running = RunningStack.read(session.engine(), stack);
         if (running.file().isPresent()) {
@@ -53,7 +60,7 @@ public record StackEditing(ClientSession session) {
         return running.services().isEmpty() ? new Source("none", "", "", "") : generateSource(running);
     }
 
-    /// The file as the services run, also if another one is kept.
+    /// Generates a compose file from the stack's running services, ignoring any stored file.
     public Source generateSource(String stack) throws CommandFailure, IOException {
         return generateSource(RunningStack.read(session.engine(), stack));
     }
@@ -63,6 +70,8 @@ public record StackEditing(ClientSession session) {
         return new Source("written", Yaml.serialize(project), "", running.revision());
     }
 
+    /// Validates an edited compose file and computes the diff against the running stack, without changing the
+    /// swarm.
     public Review review(Change change) throws CommandFailure, IOException {
         RunningStack running = RunningStack.read(session.engine(), change.file().stack());
         EditedComposeFile.PlanResult planned = change.file().plan(running);
@@ -84,10 +93,10 @@ public record StackEditing(ClientSession session) {
         return new Review(List.of(), warnings, prospect.difference(), prospect.kept(), running.revision());
     }
 
-    /// Keeps the file in the swarm; nothing else changes until [#apply].
+    /// Stores the reviewed compose file in the swarm. Nothing else changes until [#apply].
     ///
-    /// @param revision the revision of the [Review] which the user has seen
-    /// @return empty if somebody has changed the stack since
+    /// @param revision the revision of the [Review] that the user has confirmed
+    /// @return the accepted change; empty if the stack was modified after the review
     /// @throws CommandFailure if the file cannot be deployed
     public Optional<AcceptedChange> accept(Change change, String revision) throws CommandFailure, IOException {
         EditedComposeFile file = change.file();
@@ -107,18 +116,22 @@ public record StackEditing(ClientSession session) {
                 : Optional.empty();
     }
 
-    /// @return names of the services that were created or updated
+    /// Deploys an accepted change, without waiting for the tasks.
+    ///
+    /// @return the names of the services that were created or updated
     public Set<String> apply(AcceptedChange accepted) throws CommandFailure, IOException {
         return deployment(accepted.plan(), accepted.change()).run();
     }
 
-    /// Returns when all tasks run.
+    /// Waits up to ten minutes until all tasks of the deployed stack run.
     ///
-    /// @throws CommandFailure with the reason of each task that does not
+    /// @param changed the service names that [#apply] returned
+    /// @throws CommandFailure with the reason for each task that does not run
     public void await(AcceptedChange accepted, Set<String> changed) throws CommandFailure, IOException, InterruptedException {
         Rollout.follow(session, accepted.plan().name(), changed, ROLLOUT_TIMEOUT);
     }
 
+    /// Removes the stack's services, secrets, configs and networks, as `stack rm` does.
     public void remove(String stack) throws CommandFailure, IOException {
         StackRemoval.remove(List.of(stack), session);
     }

@@ -7,11 +7,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Requests for the objects of one stack.
+/// Builds the Engine API request paths that list the objects of one stack.
 public final class StackPaths {
     private StackPaths() {}
 
-    /// What carries a stack's label at a path, with further filters of the user.
+    /// Returns the path of a list request that is restricted to the objects with a stack's label.
+    ///
+    /// @param filters the user's additional filters; a `label` filter is replaced
     public static RequestPath listInStack(Operation list, String stack, Map<String, List<String>> filters) {
         Map<String, List<String>> all = new TreeMap<>(filters);
         all.put("label", List.of(StackPlan.LABEL + "=" + stack));

@@ -18,16 +18,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Removes stacks: services first, since they hold the rest.
+/// Removes stacks. Services are removed first, because services keep the secrets, configs and networks in use.
 public final class StackRemoval {
     private static final List<String> KINDS_IN_LIST_ORDER = List.of("service", "network", "secret", "config");
     private static final List<String> KINDS_IN_REMOVAL_ORDER = List.of("service", "secret", "config", "network");
 
     private StackRemoval() {}
 
-    /// Prints each object that it removes, and the volumes that stay.
+    /// Removes the services, secrets, configs and networks of the stacks. Prints each removed object, and the
+    /// volumes that remain.
     ///
-    /// @throws CommandFailure if the swarm refused to remove an object; the others are removed
+    /// @throws CommandFailure if the swarm refused to remove an object; the other objects are still removed
     public static void remove(List<String> stacks, ClientSession session) throws CommandFailure, IOException {
         List<String> errors = new ArrayList<>();
         for (String stack : stacks) {
@@ -61,7 +62,8 @@ public final class StackRemoval {
         }
     }
 
-    /// Says which volumes stay, and how to remove them.
+    /// Returns the output lines that list the volumes left behind by a removed stack, with the commands that
+    /// delete the volumes.
     private static List<String> describeRemainingVolumes(EngineClient engine, String stack, List<JsonObject> services) throws IOException {
         Optional<List<JsonObject>> volumes = SwarmVolumes.list(engine);
         if (volumes.isEmpty()) {
@@ -98,6 +100,7 @@ public final class StackRemoval {
         return object.has("Spec.Name") ? object.text("Spec.Name") : object.text("Name");
     }
 
+    /// Removes one object of a stack. Prints the error and returns false if the daemon rejects the request.
     private static boolean removeObject(ClientSession session, String kind, JsonObject object)
             throws CommandFailure, IOException {
         session.out().println("Removing " + kind + " " + name(object));

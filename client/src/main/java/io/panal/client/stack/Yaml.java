@@ -13,21 +13,24 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Writes a project as YAML that versions 1.1 and 1.2 read alike.
+/// Serializes a compose project as YAML that has the same meaning in YAML 1.1 and 1.2.
 public final class Yaml {
-    /// Texts that need no quotes.
+    /// Matches the strings whose characters need no quotes.
     private static final Pattern UNQUOTED_STRING = Pattern.compile("[A-Za-z/][A-Za-z0-9_./@+=-]*(?::[A-Za-z0-9_./@+=-]+)*");
 
-    /// Unquoted values that are safe to write as they were; variables may contain anything.
+    /// Matches the originally unquoted scalars that are safe to write unquoted again. After variable
+    /// interpolation, such a scalar may contain any character.
     private static final Pattern SAFE_PLAIN_SCALAR = Pattern.compile("[A-Za-z0-9./][A-Za-z0-9._/+-]*|[+-][0-9.]+");
 
-    /// Texts that YAML reads as a number, boolean or null.
+    /// Matches the strings that YAML would parse as a number, boolean or null if unquoted.
     private static final Pattern NON_STRING_SCALAR =
             Pattern.compile("(?i)y|n|yes|no|on|off|true|false|null|\\.nan|[.+-]*inf|[0-9.+-].*");
 
+    /// The dummy source position of values that come from no file.
     private static final Place NOWHERE = new Place("", 1, 1);
 
-    /// A required variable, so that nobody deploys the placeholder as a password.
+    /// The placeholder for a decrypted value. The placeholder is a required variable, so that nobody deploys the
+    /// placeholder as a password.
     private static final String HIDDEN_PLACEHOLDER = "${HIDDEN_BY_PANAL?encrypted with sops}";
 
     private final StringBuilder out = new StringBuilder();
@@ -37,17 +40,21 @@ public final class Yaml {
         this.isHidden = isHidden;
     }
 
+    /// Returns the project as the text of a compose file, with `$` in values escaped as `$$`.
     public static String serialize(Mapping project) {
         return serialize(project, _ -> false);
     }
 
-    /// @param isHidden which values a placeholder replaces
+    /// Returns the project as the text of a compose file, with some values redacted.
+    ///
+    /// @param isHidden a predicate for the values to replace with a placeholder
     public static String serialize(Mapping project, Predicate<String> isHidden) {
         var yaml = new Yaml(isHidden);
         yaml.appendMapping(project, 0, 0);
         return yaml.out.toString();
     }
 
+    /// Returns the text of a compose file for a project in JSON form.
     public static String serialize(JsonObject project) {
         return serialize(mappingOf(project));
     }
@@ -72,7 +79,9 @@ public final class Yaml {
         };
     }
 
-    /// @param firstIndent spaces before the first key; none after the dash of a list
+    /// Appends the entries of a mapping in YAML block style.
+    ///
+    /// @param firstIndent the number of spaces before the first key; 0 after the dash of a list item
     private void appendMapping(Mapping mapping, int firstIndent, int depth) {
         int indent = firstIndent;
         for (var entry : mapping.entries().entrySet()) {
@@ -113,7 +122,7 @@ public final class Yaml {
         }
     }
 
-    /// A dollar is written twice: read again, the file means the same.
+    /// Formats a scalar for YAML. Doubles each `$`, so that variable interpolation restores the same value.
     private static String formatScalar(Scalar scalar) {
         String text = scalar.text().replace("$", "$$");
         return switch (scalar.form()) {

@@ -1,6 +1,7 @@
 /// Edits and removes whole stacks. Start at [StackEditing].
 ///
-/// **Invariant:** what belongs to a stack is what carries its label; nothing else is looked at or removed.
+/// **Invariant:** an object belongs to a stack exactly if the object has the stack's label; no other object is
+/// read or removed.
 @NullMarked
 package io.panal.client.stack;
 

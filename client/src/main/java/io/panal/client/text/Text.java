@@ -8,13 +8,14 @@ import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Comparator;
 
-/// Small conversions for all lists.
+/// Formats and sorts ids, names, addresses and timestamps for the client's tables and messages.
 public final class Text {
     private static final int SHORT_ID_LENGTH = 12;
 
     private Text() {}
 
-    /// A port's address as it stands before its number: `127.0.0.1`, `[::1]`, or `*` for all addresses.
+    /// Returns a published port's bind address as printed before the port number: `127.0.0.1`, `[::1]`, or `*` for
+    /// all addresses.
     public static String formatPortAddress(JsonObject port) {
         String address = PortConfig.addressIn(port.text("Name"));
         if (address.isEmpty()) {
@@ -23,24 +24,25 @@ public final class Text {
         return address.contains(":") ? "[" + address + "]" : address;
     }
 
-    /// The first 12 characters, docker's short form of ids.
+    /// Returns docker's short form of an id: the first 12 characters after any `sha256:` prefix.
     public static String shortId(String id) {
         String bare = id.startsWith("sha256:") ? id.substring(7) : id;
         return bare.length() > SHORT_ID_LENGTH ? bare.substring(0, SHORT_ID_LENGTH) : bare;
     }
 
-    /// With a capital letter: `running` becomes `Running`.
+    /// Converts the first letter to upper case: `running` becomes `Running`.
     public static String capitalize(String word) {
         return word.isEmpty() ? word : Character.toUpperCase(word.charAt(0)) + word.substring(1);
     }
 
-    /// At most this number of characters, the last one an ellipsis if the text was longer.
+    /// Truncates a string to a maximum number of code points. A truncated string ends with an ellipsis, which
+    /// counts towards the maximum.
     public static String truncate(String text, int maxLength) {
         int length = text.codePointCount(0, text.length());
         return length <= maxLength ? text : text.substring(0, text.offsetByCodePoints(0, maxLength - 1)) + "…";
     }
 
-    /// The age of an API timestamp: `5 seconds ago`; empty if it is invalid.
+    /// Returns the age of an API timestamp, such as `5 seconds ago`; an empty string if the timestamp is invalid.
     public static String formatAge(String timestamp, Instant now) {
         try {
             long seconds = Duration.between(Instant.parse(timestamp), now).toSeconds();
@@ -50,12 +52,12 @@ public final class Text {
         }
     }
 
-    /// Whether an API timestamp is set; Go writes the year 1 if it is not.
+    /// Returns whether an API timestamp is set. Go serializes an unset time as the year 1.
     public static boolean isTimestampSet(String timestamp) {
         return !timestamp.isEmpty() && !timestamp.startsWith("0001-01-01");
     }
 
-    /// Orders names so that `web.2` comes before `web.10`.
+    /// Orders names naturally, comparing runs of digits as numbers, so that `web.2` comes before `web.10`.
     public static final Comparator<String> NATURAL = Text::compareNaturally;
 
     private static int compareNaturally(String left, String right) {

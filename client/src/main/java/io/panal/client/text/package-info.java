@@ -1,6 +1,6 @@
-/// Writes the API's values for people: ids, names, addresses and times.
+/// Formats the Engine API's values for display: ids, names, addresses and times.
 ///
-/// **Invariant:** sends no request.
+/// **Invariant:** this package sends no request.
 @NullMarked
 package io.panal.client.text;
 

@@ -10,15 +10,21 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 
-/// Lists Docker's volumes, and has Panal's daemons hand them over.
+/// Lists Docker's volumes on the swarm's servers, and asks Panal's daemons to carry volumes: to hand volumes over
+/// between Docker and Panal.
 public final class DockerVolumes {
     private static final int PARALLEL_CARRIES_MAX = 8;
 
     private DockerVolumes() {}
 
-    /// @param withoutDocker the host names of the nodes that find no running dockerd
-    /// @param containers Docker's containers outside services, each with its node's `Hostname`
-    /// @param guests Panal's containers outside services, once for each overlay, with their node's `Hostname`
+    /// The Docker volumes and plain containers of all nodes, and the nodes for which the information is
+    /// incomplete.
+    ///
+    /// @param failedNodes the nodes that failed to list volumes
+    /// @param withoutDocker the hostnames of the nodes that find no running dockerd
+    /// @param containers the Docker containers outside services, each with the node's `Hostname`
+    /// @param guests the Panal containers outside services, once for each attached overlay network, with the
+    ///     node's `Hostname`
     public record Listing(
             List<ListedVolume> volumes,
             List<FailedNode> failedNodes,
@@ -26,40 +32,51 @@ public final class DockerVolumes {
             List<JsonObject> containers,
             List<JsonObject> guests) {}
 
-    /// A node whose volumes are unknown.
+    /// A node whose Docker volumes could not be listed, with the error message.
     public record FailedNode(String nodeId, String hostname, String reason) {}
 
-    /// @param nodeId empty, as the host name is, if the daemon is no manager and lists only its server
-    /// @param obstacle why it could not be carried even if nothing used it; empty if it could
+    /// A Docker volume on one node, with the containers that mount the volume.
+    ///
+    /// @param nodeId the node's id; empty, like the hostname, if the daemon is not a manager and lists only the
+    ///     local server
+    /// @param obstacle the reason why the volume could not be handed over even if unused; empty if there is none
     public record ListedVolume(String nodeId, String hostname, String name, State state, String obstacle, List<User> users) {
+        /// Returns whether the name consists of 64 hex digits, as Docker generates for an anonymous volume.
         public boolean isAnonymous() {
             return name.matches("[0-9a-f]{64}");
         }
     }
 
-    /// What Docker has under a volume's name.
+    /// The state of a Docker volume's data: present, empty, already handed over to Panal, or stored externally.
     public enum State {
         FILLED,
         EMPTY,
         CARRIED,
-        /// A driver or its options say where the files are.
+        /// A volume whose files are at a location that a volume driver or driver options determine.
         ELSEWHERE
     }
 
-    /// A container of Docker.
+    /// A Docker container that mounts a volume.
     ///
-    /// @param service empty, as the task's id is, outside a service
-    /// @param target the volume's path in the container
+    /// @param service the service's name; empty, like the task id, for a standalone container
+    /// @param target the volume's mount path in the container
     public record User(String container, String service, String task, String target, boolean isRunning) {}
 
-    /// @param node an id or a host name; empty for the daemon's server
-    /// @param newName the name on the other side; empty for the same
+    /// A request to hand one volume over between Docker and Panal.
+    ///
+    /// @param node the node's id or hostname; empty for the daemon's own server
+    /// @param newName the volume's name at the destination; empty to keep the name
+    /// @param isBack whether the direction is from Panal to Docker
     public record Carry(String node, String name, String newName, boolean isBack) {}
 
-    /// @param isChanged false if the volume was there already
-    /// @param error empty if the volume is there now
+    /// The result of handing one volume over.
+    ///
+    /// @param isChanged whether the volume was moved; false if already at the destination
+    /// @param error the error message; empty if the volume is now at the destination
     public record Outcome(Carry carry, boolean isChanged, String error) {}
 
+    /// Fetches Docker's volumes through a Panal daemon: of all nodes from a manager, otherwise of the daemon's own
+    /// server.
     public static Listing list(EngineClient engine) throws IOException {
         List<JsonObject> nodes = engine.list(Operation.DOCKER_VOLUME_LIST);
         return new Listing(
@@ -78,6 +95,8 @@ public final class DockerVolumes {
                 collectWithHostnames(nodes, "Guests"));
     }
 
+    /// Collects the entries of an array field from all nodes' reports, and adds the node's `Hostname` to each
+    /// entry.
     private static List<JsonObject> collectWithHostnames(List<JsonObject> nodes, String field) {
         return nodes.stream()
                 .flatMap(node -> node.trees(field).stream().map(entry -> entry.put("Hostname", node.text("Hostname"))))
@@ -101,9 +120,10 @@ public final class DockerVolumes {
                         .toList());
     }
 
-    /// Carries all in parallel. A refusal of one does not stop the others.
+    /// Hands the volumes over between Docker and Panal in parallel. A rejected request does not stop the other
+    /// requests.
     ///
-    /// @return in the given order
+    /// @return the results, in the order of `carries`
     public static List<Outcome> carry(EngineClient engine, List<Carry> carries) throws IOException {
         try (var requests = new ParallelRequests(engine, PARALLEL_CARRIES_MAX)) {
             return requests.runAll(carries.stream()

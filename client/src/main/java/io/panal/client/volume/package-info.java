@@ -1,6 +1,8 @@
-/// The volumes that Docker has on the swarm's servers.
+/// Lists the volumes of the Docker daemons on the swarm's servers, and requests handovers between Docker and
+/// Panal.
 ///
-/// **Invariant:** The daemons do the work, so a client that ends halfway leaves each volume whole on one side.
+/// **Invariant:** the daemons do the work, so a client that exits halfway leaves each volume complete in either
+/// Docker or Panal.
 @NullMarked
 package io.panal.client.volume;
 

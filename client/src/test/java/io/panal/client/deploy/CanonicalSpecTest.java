@@ -10,6 +10,7 @@ import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Tests that service specs have the same canonical form exactly if the specs are equivalent.
 class CanonicalSpecTest {
     private static JsonObject canonicalize(String spec) throws IOException {
         return CanonicalSpec.of(JsonObject.of(Json.read(spec.getBytes(StandardCharsets.UTF_8))), Map.of("n1", "back"));

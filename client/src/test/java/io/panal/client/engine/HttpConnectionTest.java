@@ -13,6 +13,7 @@ import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/// Tests that the Engine API client does not reuse a broken HTTP connection.
 @Timeout(60)
 class HttpConnectionTest {
     @Test

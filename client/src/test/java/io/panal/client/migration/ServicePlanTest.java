@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// Which files a service of Docker takes along, and when it must stay.
+/// Tests which volumes migrate with a Docker service, and which conditions block the migration.
 class ServicePlanTest {
     private final JsonObject service = JsonObject.empty().put("ID", "db");
     private final List<JsonObject> tasks = new ArrayList<>();
@@ -51,7 +51,9 @@ class ServicePlanTest {
         return new Inventory(swarm, nodes, services, Map.of("db", tasks), Map.of(), Map.of(), Map.of(), Map.of());
     }
 
-    /// @return the obstacles, or else what is carried
+    /// Plans and checks the migration of a service `db` that mounts the volume `source`.
+    ///
+    /// @return the obstacles, or else the volumes to hand over, each as `name@node`
     private String plan(long replicas, String source) throws IOException {
         service.make("Spec").put("Name", "db").make("Mode.Replicated").put("Replicas", replicas);
         service.make("Spec.TaskTemplate.ContainerSpec")

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Checks which losses make a move need `--force`.
+/// Tests which broken ties between migrating and remaining workloads make a migration require `--force`.
 class WorkloadSplitTest {
     private static final Set<String> NETWORK = Set.of("network shared");
 

@@ -7,6 +7,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
+/// Tests the progress display on a terminal, without a terminal, and in quiet mode.
 class ProgressDisplayTest {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final PrintStream printer = new PrintStream(out, true, StandardCharsets.UTF_8);
@@ -15,7 +16,8 @@ class ProgressDisplayTest {
         return out.toString(StandardCharsets.UTF_8);
     }
 
-    /// The docker client's output for `service create` with one task, on a terminal with 160 columns.
+    /// Compares the control sequences with the docker client's output for `service create` with one task, on a
+    /// terminal with 160 columns.
     @Test
     void aTerminalsLinesChangeInPlace() {
         var display = new ProgressDisplay(printer, true, false);

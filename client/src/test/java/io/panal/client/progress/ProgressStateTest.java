@@ -12,12 +12,15 @@ import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Tests when a service counts as done or permanently failed, given the tasks and the update status.
 class ProgressStateTest {
     private static JsonObject parseJson(String json) throws IOException {
         return JsonObject.of(Json.read(json.getBytes(StandardCharsets.UTF_8)));
     }
 
-    /// @param words slot, node, wanted state and state of each task, the oldest first
+    /// Builds task objects from a comma-separated description.
+    ///
+    /// @param words the slot, node, desired state and actual state of each task, oldest first
     private static List<JsonObject> tasks(String words) throws IOException {
         List<JsonObject> tasks = new ArrayList<>();
         for (String task : words.isBlank() ? new String[0] : words.strip().split(", *", -1)) {

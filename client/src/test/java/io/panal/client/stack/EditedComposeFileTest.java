@@ -18,6 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Tests that an untrusted compose file from the dashboard cannot read the server's files, exhaust memory, or leak
+/// secrets.
 class EditedComposeFileTest {
     private static final RunningStack EMPTY_STACK = new RunningStack("shop", List.of(), List.of(), Optional.empty());
     private static final String WITH_SECRET =

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/// Tests the serialization of compose projects as YAML, in particular the quoting of strings.
 class YamlTest {
     private static final Place PLACE = new Place("a", 1, 1);
 

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Finds invalid names, keys that contradict each other, and services without an image.
+/// Validates a merged compose project: reports invalid names, conflicting keys, and services without an image.
 final class ConsistencyChecks {
-    /// Two keys with the same meaning, whose values are numbers.
+    /// A numeric service key, and the path below `deploy` of the key with the same meaning.
     private record EquivalentKeys(String key, List<String> inDeploy) {}
 
     private static final List<EquivalentKeys> EQUIVALENT_KEYS = List.of(
@@ -96,6 +96,7 @@ final class ConsistencyChecks {
         }
     }
 
+    /// Reports an error if a service sets both equivalent keys, to different numbers.
     private void requireEqualValues(Mapping service, EquivalentKeys keys, KeyPath trail) {
         Mapping below = service.mappingAt("deploy");
         for (String step : keys.inDeploy().subList(0, keys.inDeploy().size() - 1)) {

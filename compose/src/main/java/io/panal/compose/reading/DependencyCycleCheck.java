@@ -9,10 +9,11 @@ import java.util.List;
 import java.util.SequencedMap;
 import java.util.SequencedSet;
 
-/// Finds services and jobs that wait for each other.
+/// Detects `depends_on` cycles among the services and jobs of a compose project.
 ///
-/// Docker's swarm ignores `depends_on`, so it deploys such a cycle. A project that has only the plain dependencies
-/// that Docker reads therefore gets a warning and loses them. Any other project with a cycle is refused.
+/// Docker Swarm ignores `depends_on`, and so deploys such a cycle. If a project with a cycle has only the plain
+/// dependencies that Docker reads, the dependencies are therefore dropped with a warning. Any other project with a
+/// cycle is rejected.
 final class DependencyCycleCheck {
     private final Mapping project;
     private final Mapping services;
@@ -20,7 +21,7 @@ final class DependencyCycleCheck {
     private final boolean isPlain;
     private boolean hasCycle;
 
-    /// Services that were already checked.
+    /// The services whose dependencies were already searched for cycles.
     private final SequencedSet<String> visited = new LinkedHashSet<>();
 
     DependencyCycleCheck(Mapping project, Diagnostics findings) {
@@ -34,6 +35,7 @@ final class DependencyCycleCheck {
                 && all.keySet().stream().map(services::mappingAt).allMatch(DependencyCycleCheck::hasOnlyPlainDependencies);
     }
 
+    /// Returns whether a service's `depends_on` uses no condition other than `service_started`.
     private static boolean hasOnlyPlainDependencies(Mapping service) {
         Mapping dependencies = service.mappingAt("depends_on");
         return dependencies.entries().keySet().stream()
@@ -41,7 +43,8 @@ final class DependencyCycleCheck {
                 .allMatch("service_started"::equals);
     }
 
-    /// Reports the cycles, and returns the project, without its dependencies if plain ones form a cycle.
+    /// Reports the `depends_on` cycles, and returns the project to deploy. If there is a cycle and all
+    /// dependencies are plain (`service_started`), `depends_on` is removed from every service.
     Mapping resolve() {
         for (String name : services.entries().keySet()) {
             if (!visited.contains(name)) {
@@ -57,7 +60,8 @@ final class DependencyCycleCheck {
         return project.with("services", new Mapping(project.mappingAt("services").place(), independent));
     }
 
-    /// Follows the dependencies of a service. Uses a loop instead of recursion, because chains may be long.
+    /// Searches the dependencies of a service depth-first, and reports the first cycle. Uses an explicit stack
+    /// instead of recursion, because chains may be long.
     private void searchFrom(String start) {
         SequencedSet<String> path = new LinkedHashSet<>(List.of(start));
         List<List<String>> stack = new ArrayList<>(List.of(dependenciesOf(start)));

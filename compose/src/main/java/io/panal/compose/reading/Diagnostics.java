@@ -7,9 +7,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
 
-/// Collects errors and warnings for the user while a project is read.
+/// Collects the errors and warnings for the user while a compose project is parsed.
 final class Diagnostics {
-    /// The most errors to report. More errors usually have the same cause.
+    /// Limits the reported errors, and separately the warnings. Further errors usually have the same cause.
     private static final int MESSAGES_MAX = 50;
 
     private final SequencedSet<Problem> problems = new LinkedHashSet<>();
@@ -27,7 +27,7 @@ final class Diagnostics {
         return !problems.isEmpty();
     }
 
-    /// In the order of the files, and within each file from top to bottom.
+    /// Returns the errors, grouped by file and sorted by position within each file.
     List<Problem> problems() {
         return sortByPosition(problems);
     }

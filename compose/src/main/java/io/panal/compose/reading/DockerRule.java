@@ -2,7 +2,7 @@ package io.panal.compose.reading;
 
 import java.util.List;
 
-/// A way in which `docker stack deploy` reads a value differently from compose.
+/// A difference between how `docker stack deploy` and Docker Compose interpret the same compose file.
 ///
 /// Source: `docker stack config` of version 28.2, which `DockerReaderTest` runs on generated files.
 public enum DockerRule {
@@ -21,7 +21,8 @@ public enum DockerRule {
         this.description = description;
     }
 
-    /// Returns a sentence that names some keys of a project, and says what Docker does with them.
+    /// Returns a message that lists the affected compose keys, and says how `docker stack deploy` treats the keys
+    /// under this rule.
     public String describeFor(List<String> keys) {
         return "%s: `docker stack deploy` %s".formatted(String.join(", ", keys), description);
     }

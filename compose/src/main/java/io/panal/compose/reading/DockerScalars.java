@@ -8,13 +8,14 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Reads single values as `docker stack deploy` does; see [DockerRule].
+/// Interprets YAML scalars as `docker stack deploy` does: variables, numbers, dates and comments in commands. See
+/// [DockerRule].
 final class DockerScalars {
     private static final String EXPRESSION = "([_a-zA-Z]\\w*+(?::?[-?][^}]*+)?)";
     private static final Pattern VARIABLE = Pattern.compile("\\$(?:\\$|" + EXPRESSION + "|\\{" + EXPRESSION + "})?");
     private static final Pattern INTEGER =
             Pattern.compile("([-+]?)(?:0x([0-9a-f]+)|0b([01]+)|0o?([0-7]+)|(0|[1-9]\\d*))");
-    /// The radixes of the groups of [#INTEGER] that follow its sign.
+    /// The radix of each capturing group of [#INTEGER] after the sign.
     private static final List<Integer> RADIXES = List.of(16, 2, 8, 10);
 
     private static final Pattern FLOAT = Pattern.compile("[-+]?(?:\\.\\d+|\\d+(?:\\.\\d*)?)(?:e[-+]?\\d+)?");
@@ -24,7 +25,8 @@ final class DockerScalars {
 
     private DockerScalars() {}
 
-    /// Replaces variables. A text that Docker refuses has only compose's meaning.
+    /// Interpolates variables with the syntax of `docker stack deploy`. Falls back to Compose's rules for a string
+    /// that Docker rejects.
     static Variables.Outcome substitute(String text, Variables.Source source) {
         Matcher matcher = VARIABLE.matcher(text);
         var result = new StringBuilder();
@@ -42,6 +44,7 @@ final class DockerScalars {
         return new Variables.Outcome.Text(matcher.appendTail(result).toString());
     }
 
+    /// Evaluates one variable expression, such as `NAME:-default`; empty if a required variable is missing.
     private static Optional<String> evaluate(String expression, Variables.Source source) {
         // Docker tries the operators in this order, wherever they stand.
         for (String operator : List.of(":-", "-", ":?", "?")) {
@@ -60,7 +63,8 @@ final class DockerScalars {
         return Optional.of(source.value(expression).orElse(""));
     }
 
-    /// Returns an unquoted number or date as Go prints it, and any other text unchanged.
+    /// Reformats an unquoted number or date in Go's output format, such as `1.10` to `1.1`. Returns any other
+    /// string unchanged.
     static String rewriteNumber(String text) {
         if (text.length() > NUMBER_LENGTH_MAX || text.startsWith("_")) {
             return text;
@@ -104,7 +108,7 @@ final class DockerScalars {
                         exponent);
     }
 
-    /// Removes from a command each unquoted word that begins with `#`, and the rest of its line.
+    /// Removes shell comments from a command: from an unquoted word that begins with `#` to the end of the line.
     static String dropComments(String command) {
         var result = new StringBuilder();
         boolean isBetweenWords = true;

@@ -10,14 +10,16 @@ import java.util.List;
 import java.util.SequencedMap;
 import java.util.function.BiFunction;
 
-/// Applies the [DockerRule]s that concern single keys of services.
+/// Emulates `docker stack deploy` on individual service keys, by applying the enabled [DockerRule]s.
 final class DockerServices {
+    /// The paths of the service keys that map arbitrary names to strings.
     private static final List<String> STRING_MAP_PATHS =
             List.of("environment", "labels", "sysctls", "deploy.labels", "logging.options");
 
     private DockerServices() {}
 
-    /// Rewrites the numbers that become texts. It must run before variables are replaced, whose values stay.
+    /// Reformats unquoted numbers in string maps such as `environment`, if [DockerRule#NUMBERS] is enabled. Must
+    /// run before variable interpolation, because the values of variables are not reformatted.
     static Mapping rewriteNumbers(Mapping project, ReadContext surroundings) {
         Mapping result = project;
         if (surroundings.isEnabled(DockerRule.NUMBERS)) {
@@ -33,6 +35,7 @@ final class DockerServices {
         return result;
     }
 
+    /// Removes shell comments from each `command` and `entrypoint`, if [DockerRule#COMMAND_COMMENTS] is enabled.
     static Tree dropComments(Tree project, ReadContext surroundings) {
         if (!surroundings.isEnabled(DockerRule.COMMAND_COMMENTS) || !(project instanceof Mapping mapping)) {
             return project;
@@ -41,7 +44,8 @@ final class DockerServices {
         return rewrite(rewrite(mapping, "services.*.command", change), "services.*.entrypoint", change);
     }
 
-    /// Removes `network_mode` from all services, so that they stay on the stack's networks.
+    /// Removes `network_mode` from all services if [DockerRule#NO_NETWORK_MODE] applies, so that the services stay
+    /// on the stack's networks.
     static Mapping dropNetworkModes(Mapping project, ReadContext surroundings) {
         Mapping services = project.mappingAt("services");
         if (!surroundings.isEnabled(DockerRule.NO_NETWORK_MODE)
@@ -54,6 +58,8 @@ final class DockerServices {
         return project.with("services", new Mapping(services.place(), entries));
     }
 
+    /// Fills the services' empty environment variables from the client's environment, if
+    /// [DockerRule#EMPTY_VARIABLES] is enabled.
     static Mapping fillEmptyVariables(Mapping project, ReadContext surroundings) {
         if (!surroundings.isEnabled(DockerRule.EMPTY_VARIABLES)) {
             return project;
@@ -65,7 +71,8 @@ final class DockerServices {
                         scalar.text().isEmpty() ? surroundings.variable(name).orElse("") : scalar.text());
     }
 
-    /// Keeps one port for each published number, and one file for each source, in the services of both files.
+    /// Deduplicates the merged lists of the services that both files define, as Docker does: one port for each
+    /// published number, and one secret or config for each source.
     static Mapping dropReplacedItems(Mapping merged, Mapping earlier, Mapping later) {
         Mapping result = merged;
         for (String name : later.mappingAt("services").entries().keySet()) {
@@ -81,7 +88,8 @@ final class DockerServices {
         return result;
     }
 
-    /// Changes the texts at a path, in which `*` stands for any key.
+    /// Returns a copy of the mapping with `change` applied to the scalars at a dotted path, in which `*` matches
+    /// any key.
     private static Mapping rewrite(Mapping mapping, String path, BiFunction<String, Scalar, String> change) {
         String[] steps = path.split("\\.", 2);
         SequencedMap<String, Mapping.Entry> entries = new LinkedHashMap<>(mapping.entries());

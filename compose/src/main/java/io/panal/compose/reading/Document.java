@@ -3,17 +3,17 @@ package io.panal.compose.reading;
 import io.panal.compose.tree.Mapping;
 import java.util.List;
 
-/// One document of a file.
+/// One parsed YAML document of a compose file.
 ///
-/// @param resetPaths paths at which the values of earlier files are dropped, because of `!reset` and `!override`
+/// @param resetPaths the paths tagged `!reset` or `!override`, at which the values of earlier files are discarded
 record Document(Mapping tree, List<List<String>> resetPaths) {
     Document {
         resetPaths = List.copyOf(resetPaths);
     }
 
-    /// Removes the dropped values from an earlier tree.
+    /// Returns an earlier tree without the values that this document discards through `!reset` or `!override`.
     ///
-    /// @param path the path of that tree in the document
+    /// @param path the path of the earlier tree within the document
     Mapping applyResets(Mapping earlier, List<String> path) {
         Mapping remainder = earlier;
         for (List<String> resetPath : resetPaths) {

@@ -7,11 +7,11 @@ import java.util.SequencedMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// Reads the variables of an `.env` file like compose: with quotes, comments, `export`, and variables in values.
+/// Parses an `.env` file as Compose does: with quotes, comments, `export`, and variable interpolation in values.
 ///
-/// A variable without `=` gets its value from the environment. If there is none, it is left out.
+/// A variable without `=` takes the value from the environment, and is omitted if unset there.
 final class EnvironmentFile {
-    /// The most characters in all values of a file together.
+    /// Limits the total number of characters in the values of one file, after interpolation.
     private static final int TOTAL_VALUE_LENGTH_MAX = 8 << 20;
 
     private final String file;
@@ -19,12 +19,17 @@ final class EnvironmentFile {
     private final Function<String, Optional<String>> environment;
     private final Diagnostics findings;
     private final SequencedMap<String, String> variables = new LinkedHashMap<>();
+    /// The callback that receives each parsed value; present only for a decrypted file.
     private Optional<Consumer<String>> decryptedValues = Optional.empty();
     private int position;
     private int line = 1;
     private long totalValueLength;
 
-    /// @param environment the variables of the environment, which override those in the file
+    /// Creates a parser for the text of one `.env` file.
+    ///
+    /// @param file the file's path, for messages
+    /// @param environment a lookup of environment variables, which take precedence over the file's variables in
+    ///     interpolation
     EnvironmentFile(String file, String text, Function<String, Optional<String>> environment, Diagnostics findings) {
         this.file = file;
         this.text = text.replace("\r\n", "\n");
@@ -32,9 +37,11 @@ final class EnvironmentFile {
         this.findings = findings;
     }
 
-    /// Makes this a file whose messages quote nothing, because any part of a line may be a part of a password.
+    /// Marks this file as decrypted, so that error messages quote no content: any part of a line may belong to a
+    /// password.
     ///
-    /// @param values is told each value
+    /// @param values a callback that receives each parsed value
+    /// @return this parser
     EnvironmentFile markDecrypted(Consumer<String> values) {
         decryptedValues = Optional.of(values);
         return this;
@@ -44,7 +51,7 @@ final class EnvironmentFile {
         return decryptedValues.isPresent();
     }
 
-    /// Adds the variables to those of earlier files, and overrides these. Values may refer to the earlier
+    /// Parses the file into `earlier`, overriding the variables of earlier files. Values may refer to the earlier
     /// variables.
     void addTo(SequencedMap<String, String> earlier) {
         variables.putAll(earlier);
@@ -57,7 +64,7 @@ final class EnvironmentFile {
         earlier.putAll(variables);
     }
 
-    /// For `format: raw`: each line is a name, `=` and the unchanged value.
+    /// Parses a file with `format: raw` into `earlier`: each line is a name, `=` and a literal value.
     void addRawTo(SequencedMap<String, String> earlier) {
         for (String line : text.lines().map(String::stripLeading).toList()) {
             int equals = line.indexOf('=');
@@ -108,7 +115,7 @@ final class EnvironmentFile {
         }
     }
 
-    /// A quoted value may have several lines.
+    /// Parses the quoted value at the current position, which may span several lines, and stores the variable.
     private void parseQuotedValue(String name, char quote) {
         StringBuilder value = new StringBuilder();
         int begin = line;
@@ -183,6 +190,7 @@ final class EnvironmentFile {
         decryptedValues.ifPresent(values -> values.accept(value));
     }
 
+    /// Returns the index of the first `=` or `:`, or the string's length if there is none.
     private static int separatorIndex(String start) {
         for (int i = 0; i < start.length(); i++) {
             if (start.charAt(i) == '=' || start.charAt(i) == ':') {

@@ -12,11 +12,11 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.Function;
 
-/// Merges each service of a file with the service that it extends.
+/// Resolves `extends` in one compose file, by merging each service with the referenced base service.
 final class ExtendsResolver {
     private static final int CHAIN_LENGTH_MAX = 100;
 
-    /// The files of a project, so that each one is read only once.
+    /// The loader and cache of the files that `extends` refers to, so that each file is read only once.
     private record FileCache(Function<String, Document> source, Map<String, ExtendsResolver> known, ProjectSizeBudget growth) {}
 
     private final String path;
@@ -34,7 +34,10 @@ final class ExtendsResolver {
         this.services = document.tree().mappingAt("services");
     }
 
-    /// Returns the file with all extended services merged. These may be in the same file or in others.
+    /// Returns the document's tree with every `extends` resolved. A base service may be in the same file or in
+    /// another file.
+    ///
+    /// @param loader a function that loads another file by path
     static Mapping resolve(
             String path, Document document, Function<String, Document> loader, Diagnostics findings, ProjectSizeBudget growth) {
         FileCache files = new FileCache(loader, new LinkedHashMap<>(), growth);
@@ -56,7 +59,9 @@ final class ExtendsResolver {
                 : document.tree().with("services", new Mapping(services.place(), extended));
     }
 
-    /// @param chain the services that led here, each with its file
+    /// Returns a service merged with all base services, and caches the result.
+    ///
+    /// @param chain the services, with file paths, that are being resolved, for cycle detection
     private Mapping resolveService(String name, List<String> chain) {
         Mapping known = resolvedServices.get(name);
         if (known != null) {
@@ -72,6 +77,8 @@ final class ExtendsResolver {
         return service;
     }
 
+    /// Merges a service over the base service. Reports a cycle, an overlong chain or a missing base, and then
+    /// returns the service unmerged.
     private Mapping mergeWithBase(String name, Mapping extending, String base, List<String> chain) {
         Mapping reference = extending.mappingAt("extends");
         KeyPath trail = KeyPath.of("services", name, "extends");

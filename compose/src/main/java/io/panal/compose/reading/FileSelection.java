@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// The files of a project, and their directory and variables.
+/// The compose files selected for a project, with the project directory and the variables.
 ///
-/// @param files absolute paths, or `-` for the standard input; later files override earlier ones
+/// @param files the absolute paths, or `-` for stdin; later files override earlier files
 record FileSelection(List<String> files, ReadContext surroundings) {
     private static final List<String> TRUE_VALUES = List.of("1", "true");
     private static final List<String> DEFAULT_FILE_NAMES =
@@ -19,10 +19,10 @@ record FileSelection(List<String> files, ReadContext surroundings) {
             "docker-compose.override.yml",
             "docker-compose.override.yaml");
 
-    /// Selects files like compose: those that the user names, otherwise `COMPOSE_FILE`, otherwise the default file
-    /// in this directory or the nearest one above.
+    /// Selects the files as Compose does: the files that the user names, otherwise `COMPOSE_FILE`, otherwise the
+    /// default file in the working directory or the nearest ancestor.
     ///
-    /// @return a selection without files if there are none; the findings then contain the error
+    /// @return the selection; without files if none is found, in which case `findings` contains the error
     static FileSelection of(Request request, TextFileReader texts, Diagnostics findings) {
         ReadContext here = new ReadContext(request.directory(), request.environment(), request.rules());
         List<String> named = request.files();
@@ -51,6 +51,8 @@ record FileSelection(List<String> files, ReadContext surroundings) {
         return new FileSelection(files, loadEnvironmentFiles(request, here.withDirectory(directory), texts));
     }
 
+    /// Searches the directory and then the ancestors for a default compose file, and adds the override file from
+    /// the same directory.
     private static List<String> findDefaultFiles(String directory, TextFileReader texts) {
         for (String at = directory; ; at = ReadContext.parentOf(at)) {
             Optional<String> file = firstExistingFile(at, DEFAULT_FILE_NAMES, texts);
@@ -72,8 +74,8 @@ record FileSelection(List<String> files, ReadContext surroundings) {
                 .findFirst();
     }
 
-    /// Adds the environment files that the user names, otherwise `COMPOSE_ENV_FILES`, otherwise `.env` unless it
-    /// is disabled.
+    /// Adds the variables from the environment files that the user names, otherwise from `COMPOSE_ENV_FILES`,
+    /// otherwise from `.env` unless disabled.
     private static ReadContext loadEnvironmentFiles(Request request, ReadContext surroundings, TextFileReader texts) {
         ReadContext here = new ReadContext(request.directory(), request.environment(), request.rules());
         List<String> named = request.environmentFiles().isEmpty()

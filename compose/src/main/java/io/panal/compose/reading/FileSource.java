@@ -1,34 +1,45 @@
 package io.panal.compose.reading;
 
-/// Reads files for this package.
+/// Provides file contents to the compose parser, which performs no IO.
 public interface FileSource {
-    /// The size of the longest file that is read.
+    /// The maximum size of a file that the parser reads: 16 MiB.
     int FILE_BYTES_MAX = 16 << 20;
 
-    /// @param path absolute, or `-` for the standard input
-    /// @param atMostBytes if the file is longer, the result is [Result.TooLong]
+    /// Reads a whole file. A failure is returned as a result, not thrown.
+    ///
+    /// @param path an absolute path, or `-` for stdin
+    /// @param atMostBytes the size limit, above which the result is [Result.TooLong]
     Result read(String path, int atMostBytes);
 
-    /// Decrypts what sops has encrypted. A server must not: it would lend its keys to whoever sends a file.
+    /// Decrypts a file that sops has encrypted; the default implementation refuses. A server must not decrypt,
+    /// because anyone who submits a file could then use the server's keys.
     ///
     /// @return [Result.Content] or [Result.Unreadable]
     default Result decrypt(byte[] content, SopsFormat format) {
         return new Result.Unreadable("only `panal stack deploy` decrypts, with the keys of its user");
     }
 
-    /// Is told the value of each variable of a decrypted file, also if the project is then refused.
+    /// Receives the value of each variable in a decrypted file, even if the project is rejected later.
     default void onDecryptedValue(String value) {}
 
-    /// The result of reading a file.
+    /// The result of reading or decrypting a file: the content, or the kind of failure.
     sealed interface Result {
-        /// @param bytes the whole file; must not be changed
+        /// A successfully read file.
+        ///
+        /// @param bytes the whole content, which must not be modified
         @SuppressWarnings("ArrayRecordComponent")
         record Content(byte[] bytes) implements Result {}
 
+        /// The result for a file that does not exist.
         record Missing() implements Result {}
 
+        /// The result for a file that exceeds the size limit.
+        ///
+        /// @param bytes the file's size
         record TooLong(long bytes) implements Result {}
 
+        /// The result for a file that cannot be read or decrypted.
+        ///
         /// @param reason the reason for the user, such as `is a directory` or `permission denied`
         record Unreadable(String reason) implements Result {}
     }

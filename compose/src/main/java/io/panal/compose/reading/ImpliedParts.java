@@ -8,20 +8,24 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 
-/// Adds what a project implies: names of its objects, the default network of services, and dependencies on
-/// services whose volumes or namespaces a service shares.
+/// Adds the implicit parts of a compose project: the full names of objects, the default network, and dependencies
+/// on services whose volumes or namespaces another service shares.
 final class ImpliedParts {
     private static final List<String> NAMED_OBJECT_KINDS = List.of("networks", "volumes", "configs", "secrets");
+    /// The service keys that can share another service's namespace, as `service:NAME`.
     private static final List<String> NAMESPACE_KEYS = List.of("network_mode", "ipc", "pid");
     private static final String SERVICE_PREFIX = "service:";
 
     private final String projectName;
 
-    /// @param name the name of the project
+    /// Creates the step for one project.
+    ///
+    /// @param name the project's name, which prefixes the default names of objects
     ImpliedParts(String name) {
         this.projectName = name;
     }
 
+    /// Returns the project with the implied dependencies, default network and object names added.
     Mapping addTo(Mapping project) {
         Mapping written = completeServices(completeServices(project, "services"), "jobs");
         boolean isDefaultUsed = List.of("services", "jobs").stream()
@@ -38,6 +42,8 @@ final class ImpliedParts {
         return complete;
     }
 
+    /// Sets the missing `name` of each object of one kind to `PROJECT_KEY`, or to the bare key for an external
+    /// object.
     private Mapping withDefaultNames(Mapping project, String kind) {
         Mapping objects = project.mappingAt(kind);
         if (objects.entries().isEmpty()) {
@@ -56,6 +62,7 @@ final class ImpliedParts {
         return project.with(kind, new Mapping(objects.place(), named));
     }
 
+    /// Adds the implied dependencies and the default network to each entry of `services` or `jobs`.
     private static Mapping completeServices(Mapping project, String kind) {
         Mapping services = project.mappingAt(kind);
         if (services.entries().isEmpty()) {
@@ -116,6 +123,7 @@ final class ImpliedParts {
         return item instanceof Scalar scalar ? scalar.text().split(":", 2)[0] : "";
     }
 
+    /// Returns the service with a `depends_on` entry for the service `other`. An existing entry is left unchanged.
     private static Mapping withDependency(String other, boolean isRestarted, Mapping service) {
         Mapping dependencies = service.mappingAt("depends_on");
         if (dependencies.at(other).isPresent()) {

@@ -1,7 +1,9 @@
 package io.panal.compose.reading;
 
-/// The path of a value, such as `services.web.ports[0]`. The text is created only when it is needed.
+/// The path of a value in a compose file, such as `services.web.ports[0]`, for error messages. The string is built
+/// lazily.
 sealed interface KeyPath {
+    /// The empty path, which denotes the root of the file.
     record Start() implements KeyPath {
         @Override
         public String toString() {
@@ -9,6 +11,9 @@ sealed interface KeyPath {
         }
     }
 
+    /// A path that ends in a mapping key.
+    ///
+    /// @param above the parent path
     record Key(KeyPath above, String name) implements KeyPath {
         @Override
         public String toString() {
@@ -16,6 +21,10 @@ sealed interface KeyPath {
         }
     }
 
+    /// A path that ends in a list index.
+    ///
+    /// @param above the path of the list
+    /// @param number the index, from 0
     record Item(KeyPath above, int number) implements KeyPath {
         @Override
         public String toString() {
@@ -23,6 +32,7 @@ sealed interface KeyPath {
         }
     }
 
+    /// Returns the path of nested keys, starting at the root of the file.
     static KeyPath of(String... names) {
         KeyPath trail = new Start();
         for (String name : names) {
@@ -31,10 +41,12 @@ sealed interface KeyPath {
         return trail;
     }
 
+    /// Returns this path extended by a mapping key.
     default KeyPath at(String name) {
         return new Key(this, name);
     }
 
+    /// Returns this path extended by a zero-based list index.
     default KeyPath at(int number) {
         return new Item(this, number);
     }

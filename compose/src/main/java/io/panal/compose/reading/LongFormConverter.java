@@ -17,9 +17,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
 
-/// Checks the values of a file, and converts them to their long form with absolute paths.
+/// Validates the values of a compose file, and converts the values to the long syntax with absolute paths.
 ///
-/// A key without a value stays null, because the merging of files needs this. [Normalization] removes it later.
+/// A key without a value stays null, because merging files needs the key. [Normalization] removes such keys later.
 final class LongFormConverter {
     private final ReadContext surroundings;
     private final Diagnostics findings;
@@ -31,6 +31,8 @@ final class LongFormConverter {
         this.normalization = new Normalization(surroundings, findings);
     }
 
+    /// Validates a value against the expected shape, and returns the long syntax. An invalid value is reported and
+    /// returned unchanged.
     Tree convert(KeyShape shape, Tree input, KeyPath trail) {
         if (input instanceof Scalar scalar && scalar.isNull()) {
             return input;
@@ -49,6 +51,7 @@ final class LongFormConverter {
         };
     }
 
+    /// Forwards the errors and warnings of a short-syntax parser to [Diagnostics], with the key's path.
     private record ShortFormReporter(Diagnostics findings, KeyPath trail) implements ShortForm.Reporter {
         @Override
         public void error(Place place, String message) {
@@ -94,6 +97,8 @@ final class LongFormConverter {
                 : known.get();
     }
 
+    /// Makes a path absolute, unless the value is a build context that names a Git repository, a service or a
+    /// target.
     private Scalar resolvePath(ValueKind kind, Scalar scalar) {
         boolean isAddress = kind == ValueKind.SOURCE
                 && (scalar.text().startsWith("git@")
@@ -103,6 +108,7 @@ final class LongFormConverter {
         return isAddress ? scalar : Scalar.ofString(scalar.place(), surroundings.resolvePath(scalar.text()));
     }
 
+    /// Returns whether the text equals an allowed value, in which a trailing `*` matches one or more characters.
     private static boolean matchesChoice(String choice, String text) {
         return choice.endsWith("*")
                 ? text.length() >= choice.length() && text.startsWith(choice.substring(0, choice.length() - 1))
@@ -135,8 +141,8 @@ final class LongFormConverter {
         return withAbsoluteBindPaths(new Mapping(mapping.place(), converted));
     }
 
-    /// Two values are paths only in certain cases: the source of a bind mount, and the device of a volume with `o:
-    /// bind`.
+    /// Resolves the two values that are paths only in certain cases: the source of a bind mount, and the device of
+    /// a volume with `o: bind`.
     private Mapping withAbsoluteBindPaths(Mapping mapping) {
         if (mapping.text("type").filter("bind"::equals).isPresent()) {
             return withAbsolutePath(mapping, "source");
@@ -173,7 +179,8 @@ final class LongFormConverter {
         return new Mapping(mapping.place(), converted);
     }
 
-    /// A name without a value has a meaning: an empty text, or a section with only default values.
+    /// Replaces the null value of a map entry with an empty string, or with a section that has only defaults. An
+    /// environment variable stays null.
     private static Tree replaceNull(KeyShape shape, Tree value) {
         boolean isNull = value instanceof Scalar scalar && scalar.isNull();
         boolean isVariable =

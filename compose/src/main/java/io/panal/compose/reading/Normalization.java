@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
 
-/// Removes keys without a value, adds default values, and reports missing required keys.
+/// Normalizes a compose project: removes keys without a value, adds defaults, and reports missing required keys.
 ///
-/// It runs after all files are merged, because a later file may add keys that an earlier one lacks.
+/// Runs after all files are merged, because a later file may add keys that an earlier file lacks.
 final class Normalization {
     private final ReadContext surroundings;
     private final Diagnostics findings;
@@ -57,7 +57,8 @@ final class Normalization {
         return new Mapping(mapping.place(), complete);
     }
 
-    /// A variable without a value gets its value from the environment. If there is none, it stays null.
+    /// Fills each variable without a value from the client's environment. A variable that is unset there stays
+    /// null.
     private Mapping fillFromEnvironment(Mapping mapping) {
         SequencedMap<String, Mapping.Entry> known = new LinkedHashMap<>(mapping.entries());
         known.replaceAll((name, entry) -> entry.value() instanceof Scalar scalar && scalar.isNull()
@@ -97,6 +98,7 @@ final class Normalization {
                 && (scalar.isNull() || (isText && scalar.text().isEmpty()));
     }
 
+    /// Reports an absent key if required, and returns the key's default entry, if any.
     private Optional<Mapping.Entry> onMissingKey(SpecificationKey key, Mapping mapping, KeyPath trail) {
         if (key.isRequired()) {
             findings.addError(mapping.place(), trail, "lacks the key `%s`".formatted(key.name()));
@@ -106,6 +108,8 @@ final class Normalization {
                 .map(value -> new Mapping.Entry(mapping.place(), value));
     }
 
+    /// Builds a key's default value from a template, in which a trailing `{name}` stands for the value of a
+    /// sibling key.
     private Optional<Tree> defaultValue(SpecificationKey key, String template, Mapping mapping) {
         Place place = mapping.place();
         int brace = template.indexOf('{');

@@ -6,11 +6,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 
-/// The profiles that the user has selected.
+/// The compose profiles that the user has activated.
 ///
-/// @param names `*` for every profile
+/// @param names the profile names; `*` activates every profile
 record Profiles(List<String> names) {
-    /// Whether a service is selected. A service without profiles always is.
+    /// Returns whether an active profile enables the service. A service without profiles is always enabled.
     boolean isEnabled(Mapping service) {
         return names.contains("*")
                 || service.items("profiles").isEmpty()
@@ -18,7 +18,7 @@ record Profiles(List<String> names) {
                         .anyMatch(item -> item instanceof Scalar profile && names.contains(profile.text()));
     }
 
-    /// Removes services and jobs that are not selected.
+    /// Returns the project without the services and jobs that no active profile enables.
     Mapping removeDisabled(Mapping project) {
         Mapping result = project;
         for (String kind : List.of("services", "jobs")) {

@@ -12,12 +12,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 
-/// Merges the files of a project, including the services that they extend and the files that they include.
+/// Loads and merges the compose files of a project, resolving `extends` and `include`.
 final class ProjectLoader {
     private static final int FILES_MAX = 1_000;
     private static final int INCLUDE_DEPTH_MAX = 50;
 
-    /// An included project depends only on these values, so that equal ones are read only once.
+    /// The cache key of an included project. The project depends only on these values, so equal includes are read
+    /// only once.
     private record IncludeKey(List<String> paths, ReadContext surroundings) {}
 
     private final TextFileReader texts;
@@ -36,7 +37,9 @@ final class ProjectLoader {
         this.serviceFiles = serviceFiles;
     }
 
-    /// The documents of a file before any conversion. Each file is read only once.
+    /// Returns the YAML documents of a file before any conversion. Each file is read only once.
+    ///
+    /// @param referrer the position that refers to the file, for error messages
     List<Document> rawDocuments(String path, Place referrer, KeyPath trail) {
         List<Document> known = documentsByPath.get(path);
         if (known != null) {
@@ -49,14 +52,15 @@ final class ProjectLoader {
         return read;
     }
 
-    /// Variables that only the environment files of included projects contain.
+    /// Returns the variables collected from included projects, whose environment files may define variables that
+    /// the main project lacks.
     SequencedMap<String, String> includedVariables() {
         return includedVariables;
     }
 
-    /// Reads a project with several files; later files override earlier ones.
+    /// Reads, merges and normalizes the compose files of a project. Later files override earlier files.
     ///
-    /// @param includeChain the files that include these, outermost first
+    /// @param includeChain the files that include this project, outermost first
     Mapping read(List<String> paths, ReadContext surroundings, Place referrer, List<String> includeChain) {
         Mapping model = Mapping.empty(new Place(paths.getFirst(), 1, 1));
         for (String path : paths) {
@@ -94,7 +98,8 @@ final class ProjectLoader {
         return TreeOverlay.merge(Specification.PROJECT, earlier, later) instanceof Mapping joined ? joined : later;
     }
 
-    /// Merges all documents of a file, in the long form of each key.
+    /// Reads one file, interpolates variables, converts each key to the long syntax, and merges the file's YAML
+    /// documents.
     private Document readLongForm(String path, ReadContext surroundings, Place referrer) {
         Mapping all = Mapping.empty(new Place(path, 1, 1));
         List<List<String>> resetPaths = new ArrayList<>();
@@ -125,8 +130,8 @@ final class ProjectLoader {
         return whole;
     }
 
-    /// A file overrides the values that it includes. If an object is the same in both, it is not merged with
-    /// itself.
+    /// Merges an included project into the including file, whose values take precedence. An object that is equal
+    /// in both is taken once instead of merged.
     private static Mapping mergeIncluded(Mapping included, Mapping file) {
         Mapping whole = file;
         for (SpecificationKey key : Specification.PROJECT.keys().values()) {
@@ -149,6 +154,8 @@ final class ProjectLoader {
         return whole;
     }
 
+    /// Reads the project of one `include` entry, with the entry's own directory and environment files. Reports
+    /// cycles and excessive nesting.
     private Mapping readIncluded(Mapping include, ReadContext surroundings, List<String> chain) {
         Place place = include.place();
         List<String> paths = scalarTexts(include.items("path"));

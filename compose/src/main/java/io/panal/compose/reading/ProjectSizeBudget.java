@@ -8,10 +8,11 @@ import io.panal.compose.tree.Tree;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Limits what a project grows to, for a server that reads the files of its users.
+/// Limits the expanded size of a compose project, for a server that parses untrusted files.
 ///
-/// A few lines can stand for gigabytes: through aliases, variables, `extends`, `env_file` and ranges of ports. So each
-/// step asks here before it writes something out. The size is in characters; each value and each word adds some.
+/// A few lines can expand to gigabytes through aliases, variables, `extends`, `env_file` and port ranges, so each
+/// step charges this budget before expanding. The size is counted in characters, plus an overhead for each value
+/// and each word.
 final class ProjectSizeBudget {
     private static final int COST_PER_VALUE = 16;
     private static final int COST_PER_WORD = 8;
@@ -22,7 +23,9 @@ final class ProjectSizeBudget {
     private final boolean isLimited;
     private long remaining;
 
-    /// @param maxSize [Long#MAX_VALUE] for no limit
+    /// Creates a budget that reports an error to `findings` when exceeded.
+    ///
+    /// @param maxSize the maximum size in characters; [Long#MAX_VALUE] for no limit
     ProjectSizeBudget(long maxSize, Diagnostics findings) {
         this.findings = findings;
         this.isLimited = maxSize < Long.MAX_VALUE;
@@ -33,7 +36,8 @@ final class ProjectSizeBudget {
         return remaining < 0;
     }
 
-    /// Adds a tree to the size, and reports the problem if it is the first that does not fit.
+    /// Charges a tree's size to the budget, and returns whether the budget still suffices. Reports an error for
+    /// the first tree that does not fit.
     boolean tryCharge(Tree tree) {
         if (isLimited) {
             charge(tree, false);
@@ -57,6 +61,8 @@ final class ProjectSizeBudget {
         }
     }
 
+    /// Deducts `size` characters from the budget, and reports an error at `place` when the budget is first
+    /// exceeded.
     void charge(long size, Place place) {
         if (!isExceeded()) {
             remaining -= size;
@@ -70,7 +76,8 @@ final class ProjectSizeBudget {
         }
     }
 
-    /// A command is split into its words later.
+    /// Returns the cost of a string: the length plus an overhead per word, because a command is split into words
+    /// later.
     private static long costOf(String text) {
         return text.length()
                 + COST_PER_WORD * text.chars().filter(Character::isWhitespace).count();

@@ -13,7 +13,8 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.TreeSet;
 
-/// Reads projects.
+/// Parses compose files and the environment into one validated project. This class is the entry point of the
+/// compose parser.
 public final class Projects {
     private static final String PROJECT_NAME_VARIABLE = "COMPOSE_PROJECT_NAME";
     private static final List<String> TOP_LEVEL_KEY_ORDER =
@@ -30,9 +31,11 @@ public final class Projects {
         this.texts = new TextFileReader(files, findings);
     }
 
-    /// The first document of a YAML file that is no compose file.
+    /// Parses a YAML file that is not a compose file, and returns the first document; an empty mapping if there is
+    /// none.
     ///
-    /// @throws IllegalArgumentException with the first problem and its position
+    /// @param file the file's name, for error positions
+    /// @throws IllegalArgumentException with the message and position of the first error
     public static Mapping parseYaml(String file, String text) {
         var findings = new Diagnostics();
         List<Document> documents = YamlDocuments.parse(file, text, findings);
@@ -44,14 +47,16 @@ public final class Projects {
                 : documents.getFirst().tree();
     }
 
-    /// Reads and merges all files of a project, replaces its variables, and converts each key to its long form.
+    /// Reads and merges all files of a project, interpolates variables, and converts each key to the long syntax.
     ///
-    /// The result does not contain services whose profiles are not selected.
+    /// The result omits the services whose profiles are not active.
     public static ReadResult read(Request request, FileSource files) {
         return read(request, files, Long.MAX_VALUE);
     }
 
-    /// @param maxSize roughly the most characters that all steps together may write out
+    /// Reads and merges all files of a project, and rejects a project that expands beyond a size limit.
+    ///
+    /// @param maxSize the approximate maximum number of characters that all steps together may produce
     public static ReadResult read(Request request, FileSource files, long maxSize) {
         Projects projects = new Projects(request, files, maxSize);
         Optional<ReadResult> result = projects.read();
@@ -60,7 +65,8 @@ public final class Projects {
                 : result.orElseThrow(() -> new IllegalStateException("neither project nor problem: " + request));
     }
 
-    /// Returns the paths of the keys whose values differ between two projects, without the user's `x-` sections.
+    /// Returns the paths of the keys whose values differ between two projects. Ignores the user's top-level `x-`
+    /// sections.
     public static List<String> differingKeys(Mapping one, Mapping other) {
         List<String> paths = new ArrayList<>();
         TOP_LEVEL_KEY_ORDER.forEach(section -> addDifferingKeys(one.mappingAt(section), other.mappingAt(section), KeyPath.of(section), paths));
@@ -107,7 +113,8 @@ public final class Projects {
         return Optional.of(new ReadResult.Read(project, environment, findings.warnings()));
     }
 
-    /// Each config or secret gets its own copy of the variable that it names.
+    /// Charges the size budget for the configs or secrets that are filled from environment variables. Each object
+    /// gets a separate copy of the variable's value.
     private void chargeVariableContents(Mapping objects, Map<String, String> environment) {
         for (String key : objects.entries().keySet()) {
             Mapping object = objects.mappingAt(key);
@@ -126,8 +133,8 @@ public final class Projects {
         return profiles;
     }
 
-    /// Uses the name from the user, otherwise `COMPOSE_PROJECT_NAME`, otherwise the last `name` in the files,
-    /// otherwise the name of their directory.
+    /// Determines and validates the project's name: the name from the request, otherwise `COMPOSE_PROJECT_NAME`,
+    /// otherwise the last `name` in the files, otherwise the name of the project directory.
     private String resolveProjectName(FileSelection selection, ProjectLoader models) {
         ReadContext surroundings = selection.surroundings();
         String directory = surroundings.directory();
@@ -145,7 +152,8 @@ public final class Projects {
         return name;
     }
 
-    /// Converts a text to a project name, like compose.
+    /// Converts a string to a project name as Compose does: lower case, without invalid characters and leading `_`
+    /// or `-`.
     private static String normalizeName(String text) {
         return text.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9_-]", "").replaceFirst("^[_-]+", "");
     }
@@ -163,6 +171,7 @@ public final class Projects {
                 : Optional.of(name.text());
     }
 
+    /// Returns the project with `name` set, `version` removed, and the top-level keys in canonical order.
     private static Mapping withNameAndSortedKeys(Mapping project, Scalar name) {
         Mapping all = project.without("version").with("name", name);
         SequencedMap<String, Mapping.Entry> ordered = new LinkedHashMap<>();

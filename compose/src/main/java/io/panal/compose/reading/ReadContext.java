@@ -8,9 +8,10 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 
-/// The directory for relative paths in files, and the values of variables.
+/// The context in which a compose file is read: the base directory for relative paths, the variables, and the
+/// enabled [DockerRule]s.
 ///
-/// @param directory absolute
+/// @param directory an absolute path
 record ReadContext(String directory, SequencedMap<String, String> environment, Set<DockerRule> rules) {
     ReadContext {
         environment = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(environment));
@@ -28,21 +29,22 @@ record ReadContext(String directory, SequencedMap<String, String> environment, S
         return new ReadContext(otherDirectory, environment, rules);
     }
 
-    /// Adds variables, but keeps existing ones with the same name.
+    /// Returns a copy with more variables. Existing variables take precedence.
     ReadContext withDefaultVariables(SequencedMap<String, String> variables) {
         SequencedMap<String, String> all = new LinkedHashMap<>(environment);
         variables.forEach(all::putIfAbsent);
         return new ReadContext(directory, all, rules);
     }
 
-    /// Adds the project's name, which files may use as a variable.
+    /// Returns a copy in which `variable` holds the project's name, for interpolation in the files.
     ReadContext withProjectName(String variable, String name) {
         SequencedMap<String, String> all = new LinkedHashMap<>(environment);
         all.put(variable, name);
         return new ReadContext(directory, all, rules);
     }
 
-    /// Converts a path to an absolute one. Addresses with `://` stay as they are.
+    /// Converts a path to a normalized absolute path, expanding a leading `~`. Returns a URL, which contains
+    /// `://`, unchanged.
     String resolvePath(String path) {
         if (path.contains("://")) {
             return path;
@@ -53,13 +55,13 @@ record ReadContext(String directory, SequencedMap<String, String> environment, S
         return path.startsWith("/") ? normalizePath(path) : normalizePath(directory + "/" + path);
     }
 
-    /// The directory of a file.
+    /// Returns the parent directory of an absolute path; `/` for the root.
     static String parentOf(String path) {
         int slash = path.lastIndexOf('/');
         return slash <= 0 ? "/" : path.substring(0, slash);
     }
 
-    /// Removes `.`, `..` and empty parts.
+    /// Resolves `.` and `..` and removes empty segments, without accessing the file system.
     private static String normalizePath(String path) {
         Deque<String> steps = new ArrayDeque<>();
         for (String step : path.split("/", -1)) {

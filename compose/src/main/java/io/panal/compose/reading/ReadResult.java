@@ -7,12 +7,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 
-/// The result of reading a project.
+/// The result of parsing a compose project: the merged project, or the errors.
 public sealed interface ReadResult {
-    /// @param project the project, with each key in its long form: `name`, `services`, `jobs`, `networks`,
+    /// A successfully parsed compose project.
+    ///
+    /// @param project the project, with each key in the long syntax: `name`, `services`, `jobs`, `networks`,
     ///     `volumes`, `configs`, `secrets`, `models`, `x-...`
-    /// @param environment variables for `configs` and `secrets` with the key `environment`
-    /// @param remarks warnings, for example about variables that are not set
+    /// @param environment the variables for `configs` and `secrets` with the key `environment`
+    /// @param remarks the warnings, for example about unset variables
     record Read(Mapping project, SequencedMap<String, String> environment, List<Problem> remarks)
             implements ReadResult {
         public Read {
@@ -21,6 +23,8 @@ public sealed interface ReadResult {
         }
     }
 
+    /// The result for an invalid compose project.
+    ///
     /// @param problems all errors, in the order of the files; never empty
     record Refused(List<Problem> problems) implements ReadResult {
         public Refused {

@@ -10,13 +10,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
 
-/// Reports names that services use but the project does not define.
+/// Reports references from services and jobs to networks, volumes, secrets and other objects that the compose
+/// project does not define.
 final class ReferenceChecks {
     private final Mapping project;
     private final Mapping unfilteredProject;
     private final Diagnostics findings;
 
-    /// @param unfilteredProject the project including the services whose profiles are not selected
+    /// Creates the checks for a project from which the services of inactive profiles are already removed.
+    ///
+    /// @param unfilteredProject the project including the services of inactive profiles
     ReferenceChecks(Mapping project, Mapping unfilteredProject, Diagnostics findings) {
         this.project = project;
         this.unfilteredProject = unfilteredProject;
@@ -39,8 +42,10 @@ final class ReferenceChecks {
         });
     }
 
-    /// Checks `depends_on`. Docker's swarm deploys a plain dependency on a service outside the file, so the plan
-    /// only warns of that.
+    /// Reports `depends_on` entries that name an undefined service.
+    ///
+    /// A `service_started` dependency on a service outside the file is accepted, because Docker Swarm deploys such
+    /// a file. The plan only warns about the dependency.
     private void checkDependencies(Mapping service, KeyPath trail) {
         Mapping dependencies = service.mappingAt("depends_on");
         dependencies.entries().forEach((name, entry) -> {
@@ -69,6 +74,7 @@ final class ReferenceChecks {
         checkSourceReferences(service, "mounts", "volumes", trail);
     }
 
+    /// Checks that each name below the service's `key` is defined in the top-level section `kind`.
     private void checkMapReferences(Mapping service, String key, String kind, KeyPath trail) {
         service.mappingAt(key)
                 .entries()
@@ -76,7 +82,8 @@ final class ReferenceChecks {
                         requireDefined(name, kind, entry.place(), trail.at(key).at(name)));
     }
 
-    /// The source of a mount is a name in the project only if the mount's type is `volume`.
+    /// Checks that the `source` of each list item is defined in the top-level section `kind`. A mount's source
+    /// refers to the project only if the mount's type is `volume`.
     private void checkSourceReferences(Mapping service, String key, String kind, KeyPath trail) {
         List<Tree> items = service.items(key);
         for (int i = 0; i < items.size(); i++) {

@@ -8,15 +8,15 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// What to read, according to the command line.
+/// The options that select a compose project, as given on the command line.
 ///
-/// @param directory absolute; the working directory of the command
-/// @param files the files from `-f`, where `-` is the standard input; if empty, compose's default files
+/// @param directory the absolute working directory of the command
+/// @param files the files from `-f`, where `-` is stdin; if empty, Compose's default files
 /// @param environmentFiles the files from `--env-file`; if empty, `.env` in the directory of the first file
 /// @param profiles the profiles from `--profile`; `*` for all
-/// @param name the name of the project, if the user chose one
-/// @param environment the environment of the command; overrides the environment files
-/// @param rules where to read as `docker stack deploy` does, instead of as compose does
+/// @param name the project name, if the user chose a name
+/// @param environment the command's environment variables, which override the environment files
+/// @param rules the cases in which to follow `docker stack deploy` instead of Compose
 public record Request(
         String directory,
         List<String> files,
@@ -25,7 +25,7 @@ public record Request(
         Optional<String> name,
         SequencedMap<String, String> environment,
         Set<DockerRule> rules) {
-    /// Creates a request to read as compose does.
+    /// Creates a request that follows Compose's behaviour, with no [DockerRule] enabled.
     public Request(
             String directory,
             List<String> files,
@@ -44,6 +44,7 @@ public record Request(
         environment = Collections.unmodifiableSequencedMap(new TreeMap<>(environment));
     }
 
+    /// Returns a copy that follows `docker stack deploy` in exactly the specified cases.
     public Request withRules(Set<DockerRule> newRules) {
         return new Request(directory, files, environmentFiles, profiles, name, environment, newRules);
     }

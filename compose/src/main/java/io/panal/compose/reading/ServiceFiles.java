@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
 
-/// Adds the content of a service's `env_file` and `label_file` to its variables and labels, which override it.
+/// Inlines each service's `env_file` and `label_file` into `environment` and `labels`. Values in the compose file
+/// take precedence.
 final class ServiceFiles {
     private final TextFileReader texts;
     private final Diagnostics findings;
@@ -23,7 +24,8 @@ final class ServiceFiles {
         this.profiles = profiles;
     }
 
-    /// If a service's profile is not selected, its files may be missing.
+    /// Returns the project with `env_file` and `label_file` inlined in all services and jobs. Skips the services
+    /// of inactive profiles, whose files may be missing.
     Mapping inlineFiles(Mapping project, ReadContext surroundings) {
         Mapping resolved = project;
         for (String kind : List.of("services", "jobs")) {
@@ -83,6 +85,7 @@ final class ServiceFiles {
         }
     }
 
+    /// Adds entries to the service's map at `key`, without overriding the existing entries.
     private static Mapping withDefaultEntries(Mapping service, String key, SequencedMap<String, String> defaults) {
         if (defaults.isEmpty()) {
             return service;

@@ -5,7 +5,9 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// The formats in which sops (3.13) stores a file. sops itself goes by the file's name, which may have changed.
+/// The formats in which sops (3.13) stores an encrypted file.
+///
+/// Panal detects the format from the content. sops relies on the file name, which may have changed.
 public enum SopsFormat {
     BINARY,
     DOTENV,
@@ -13,17 +15,21 @@ public enum SopsFormat {
     JSON,
     YAML;
 
-    /// With the value [#KEEP] beside a file's path, the file is deployed encrypted.
+    /// The compose extension key that controls decryption. With the value [#KEEP] beside a file's path, the file
+    /// is deployed still encrypted.
     public static final String KEY = "x-sops";
 
+    /// The value of [#KEY] that disables decryption of a file.
     public static final String KEEP = "keep";
 
-    /// Ends a refusal.
+    /// The hint at the end of a decryption error, which explains how to deploy the file encrypted.
     public static final String HOW_TO_KEEP = "if the container decrypts it, add `x-sops: keep` beside its path";
 
     private static final String CIPHERTEXT_PREFIX = "ENC[AES256_GCM,data:";
 
-    /// @return empty if sops has not encrypted this content
+    /// Detects the sops format of a file from the content.
+    ///
+    /// @return the format; empty if the content is not encrypted with sops
     public static Optional<SopsFormat> of(byte[] content) {
         String text = new String(content, StandardCharsets.ISO_8859_1);
         if (!text.contains(CIPHERTEXT_PREFIX)) {
@@ -43,12 +49,13 @@ public enum SopsFormat {
         return containsPattern(text, "^[\\w.-]++=" + Pattern.quote(CIPHERTEXT_PREFIX)) ? Optional.of(DOTENV) : Optional.empty();
     }
 
-    /// The value of sops's `--input-type`.
+    /// Returns this format as the value for sops's `--input-type`.
     public String inputType() {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /// Whether sops parses the values, so that they may come back changed.
+    /// Returns whether sops parses the values in this format, so that the decrypted values may differ from the
+    /// original text.
     public boolean isParsed() {
         return this != BINARY && this != DOTENV;
     }

@@ -13,9 +13,9 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 
-/// Replaces variables in the values of a tree, but not in its keys.
+/// Interpolates variables in the values of a YAML tree. Keys are left unchanged.
 final class Substitution {
-    /// The most characters in all replaced texts of a file together.
+    /// Limits the total number of characters in the interpolated values of one file.
     private static final long TOTAL_LENGTH_MAX = 32 << 20;
 
     private final ReadContext surroundings;
@@ -28,7 +28,7 @@ final class Substitution {
         this.findings = findings;
     }
 
-    /// Returns the same object if it contains no variables.
+    /// Returns the tree with all variables replaced; the same instance if the tree contains no variables.
     Tree interpolate(Tree tree, KeyPath trail) {
         return switch (tree) {
             case Scalar scalar -> scalar.text().indexOf('$') < 0 ? scalar : interpolate(scalar, trail);
@@ -60,7 +60,8 @@ final class Substitution {
         return isSame ? sequence : new Sequence(sequence.place(), replaced);
     }
 
-    /// Unchanged trees are the same object, so there is no need for a slow comparison of their content.
+    /// Returns whether interpolation left a tree unchanged. An unchanged tree is the same instance, so no slow
+    /// deep comparison is needed.
     @SuppressWarnings("ReferenceEquality")
     private static boolean isSame(Tree old, Tree replaced) {
         return old == replaced;
@@ -90,6 +91,7 @@ final class Substitution {
         };
     }
 
+    /// Returns a variable lookup that warns once about each unset variable.
     private Variables.Source variableSource(Place place, KeyPath trail) {
         return new Variables.Source() {
             @Override

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
 
-/// Reads files as text. Reports errors at the position where the file is named.
+/// Reads the files of a compose project as UTF-8 text. Reports each error at the position that refers to the file.
 final class TextFileReader {
     private static final int BYTES_IN_MEGABYTE = 1 << 20;
 
@@ -21,12 +21,12 @@ final class TextFileReader {
         this.findings = findings;
     }
 
-    /// Reads the same files without reporting errors, because they are read again later.
+    /// Returns a reader that discards errors, for files that are read again later.
     TextFileReader withoutErrorReporting() {
         return new TextFileReader(files, new Diagnostics());
     }
 
-    /// Whether a file exists, regardless of its content.
+    /// Returns whether a file exists, even if unreadable or too large.
     boolean exists(String path) {
         return !(files.read(path, 0) instanceof FileSource.Result.Missing);
     }
@@ -36,8 +36,8 @@ final class TextFileReader {
                 && SopsFormat.of(bytes).isPresent();
     }
 
-    /// Adds the variables of environment files. Later files override earlier ones, and existing variables override
-    /// all of them.
+    /// Returns the context with the variables of environment files added. Later files override earlier files, and
+    /// existing variables override all files.
     ReadContext loadEnvironmentFiles(List<String> environmentFiles, ReadContext surroundings, Place referrer, KeyPath trail) {
         SequencedMap<String, String> variables = new LinkedHashMap<>();
         for (String file : environmentFiles) {
@@ -48,12 +48,13 @@ final class TextFileReader {
         return surroundings.withDefaultVariables(variables);
     }
 
-    /// A file's text, which may be encrypted, and where the file is named.
+    /// A file's text as stored, possibly encrypted, with the position that refers to the file.
     record RawFile(String path, String text, Place referrer, KeyPath trail) {}
 
-    /// Decrypts an environment file if sops has encrypted it.
+    /// Returns a parser for an environment file, after decrypting a file that sops has encrypted. Reports an error
+    /// and returns empty if decryption fails.
     Optional<EnvironmentFile> openEnvironmentFile(RawFile file, ReadContext surroundings) {
-        // Git may have changed the ends of the lines, which sops cannot read then.
+        // Git may have converted the line endings to CRLF, which sops cannot read.
         byte[] bytes = file.text().replace("\r\n", "\n").getBytes(StandardCharsets.UTF_8);
         Optional<SopsFormat> format = SopsFormat.of(bytes);
         if (format.isEmpty()) {
@@ -73,9 +74,11 @@ final class TextFileReader {
                         .markDecrypted(files::onDecryptedValue));
     }
 
-    /// Refuses an encrypted file: sops drops `!override` and `!reset` from a compose file.
+    /// Reads an unencrypted text file; reports an error and returns empty on failure.
     ///
-    /// @param referrer where the file is named
+    /// An encrypted file is rejected, because sops drops `!override` and `!reset` from a compose file.
+    ///
+    /// @param referrer the position that refers to the file
     Optional<String> read(String path, Place referrer, KeyPath trail) {
         Optional<String> text = readAsStored(path, referrer, trail);
         if (text.isPresent()
@@ -89,6 +92,7 @@ final class TextFileReader {
         return text;
     }
 
+    /// Reads a local text file without decrypting; reports an error and returns empty on failure.
     Optional<String> readAsStored(String path, Place referrer, KeyPath trail) {
         if (path.contains("://")) {
             return reportError(referrer, trail, "`%s` is not on this machine; fetch it first".formatted(path));

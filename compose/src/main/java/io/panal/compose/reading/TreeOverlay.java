@@ -12,7 +12,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 
-/// Merges two trees in their long form; the later one overrides the earlier one.
+/// Merges two compose trees in the long syntax, by the specification's merge rules. The later tree overrides the
+/// earlier tree.
 final class TreeOverlay {
     private static final KeyShape ANYTHING = new KeyShape.Anything();
 
@@ -32,7 +33,8 @@ final class TreeOverlay {
         };
     }
 
-    /// Removes items that later items replace.
+    /// Keeps only the last of the items with equal identifying keys, in a list that is merged by keys. Returns any
+    /// other list unchanged.
     static List<Tree> deduplicate(KeyShape.MergeRule joining, List<Tree> items) {
         if (!(joining instanceof KeyShape.MergeRule.ByKeys(List<String> keys)) || items.size() < 2) {
             return items;
@@ -64,7 +66,7 @@ final class TreeOverlay {
         return new Sequence(second.place(), deduplicate(joining, items));
     }
 
-    /// Whether two trees are equal except for their positions in files.
+    /// Returns whether two trees are equal, ignoring source positions and quoting.
     static boolean hasSameContent(Tree one, Tree other) {
         return switch (one) {
             case Scalar scalar ->

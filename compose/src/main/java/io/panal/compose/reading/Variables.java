@@ -2,37 +2,38 @@ package io.panal.compose.reading;
 
 import java.util.Optional;
 
-/// Replaces `$NAME` and `${NAME...}` by their values; `$$` is a dollar sign.
+/// Interpolates `$NAME` and `${NAME...}` in a string, with Compose's syntax. `$$` is a literal dollar sign.
 ///
-/// | written | result |
-/// |---|---|
-/// | `${A:-b}`, `${A-b}` | `b` if A is empty or not set; only if it is not set |
-/// | `${A:+b}`, `${A+b}` | `b` if A is neither empty nor not set; if it is set |
-/// | `${A:?why}`, `${A?why}` | an error if A is empty or not set; only if it is not set |
+/// - `${A:-b}` yields `b` if A is empty or unset; `${A-b}` only if A is unset.
+/// - `${A:+b}` yields `b` if A is set and not empty; `${A+b}` if A is set.
+/// - `${A:?why}` is an error if A is empty or unset; `${A?why}` only if A is unset.
 ///
-/// `b` and `why` may contain variables themselves.
+/// `b` and `why` may contain further variables.
 final class Variables {
-    /// The most characters in a replaced text. Only an attack needs more.
+    /// Limits the number of characters in one interpolated string. Only a malicious file needs more.
     static final int RESULT_LENGTH_MAX = 1 << 20;
 
     private static final int NESTING_DEPTH_MAX = 40;
 
-    /// Provides the values.
+    /// Supplies the values of variables during interpolation.
     interface Source {
+        /// Returns the variable's value; empty if the variable is unset.
         Optional<String> value(String name);
 
-        /// Called for a variable that is not set and has no default value.
+        /// Handles a reference to a variable that is unset and has no default.
         void onMissing(String name);
     }
 
-    /// The result of a replacement.
+    /// The result of interpolating one string: the new string, or an error.
     sealed interface Outcome {
+        /// A successfully interpolated string.
         record Text(String text) implements Outcome {}
 
+        /// A failed interpolation, with the error message for the user.
         record Invalid(String reason) implements Outcome {}
     }
 
-    /// Stops the replacement at the first error, at any depth.
+    /// Aborts the interpolation at the first error, from any nesting depth.
     private static final class Failure extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -129,7 +130,7 @@ final class Variables {
         return value.orElse("");
     }
 
-    /// The position after the brace that closes the present expression.
+    /// Returns the index after the brace that closes the current `${` expression, skipping nested braces.
     private static int indexAfterClosingBrace(String text, int from) throws Failure {
         int open = 1;
         for (int i = from; i < text.length(); i++) {

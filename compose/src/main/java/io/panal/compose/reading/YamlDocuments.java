@@ -24,25 +24,25 @@ import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.ParserException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
-/// Converts YAML to trees.
+/// Parses YAML into trees with source positions, and records the tags `!reset` and `!override`.
 ///
-/// An alias shares the tree of its anchor, so it needs no memory. Later steps process it several times, so its
-/// values are counted each time.
+/// An alias shares the anchor's tree, and needs no memory. Later steps process the tree once per alias, so each
+/// use counts towards the limit on values.
 final class YamlDocuments {
-    /// The most values in a file, with aliases expanded.
+    /// Limits the number of values in a file, with aliases expanded.
     static final int VALUES_MAX = 250_000;
 
     private static final int NESTING_DEPTH_MAX = 60;
 
     private static final int BUFFER_SIZE_MIN = 1024;
 
-    /// Marks exceptions of this class, to distinguish them from the parser's.
+    /// The context string that distinguishes this class's exceptions from the YAML library's syntax errors.
     private static final String OWN_ERROR_CONTEXT = "limit";
 
-    /// A value and its properties.
+    /// A parsed YAML node, with the node's size and merge tags.
     ///
-    /// @param valueCount the number of values in it, with aliases expanded
-    /// @param resetPaths as in [Document], with paths that begin below this value
+    /// @param valueCount the number of values in the node, with aliases expanded
+    /// @param resetPaths the reset paths as in [Document], relative to this node
     /// @param mergeTag the tag `!reset` or `!override`; empty if there is none
     private record ParsedNode(Tree tree, long valueCount, List<List<String>> resetPaths, String mergeTag) {}
 
@@ -64,7 +64,8 @@ final class YamlDocuments {
         this.events = new Parse(settings).parseString(text).iterator();
     }
 
-    /// Reads all documents of a file. Returns none if the file is not YAML, and adds the error to the findings.
+    /// Parses all YAML documents of a file. For invalid YAML, adds the error to `findings` and returns an empty
+    /// list.
     static List<Document> parse(String file, String text, Diagnostics findings) {
         try {
             return new YamlDocuments(file, text, findings).parseDocuments();
@@ -188,7 +189,8 @@ final class YamlDocuments {
         return new ParsedNode(new Mapping(place(start), entries), values, resetPaths, "");
     }
 
-    /// Adds the keys of `<<`. If several mappings have a key, the first one counts.
+    /// Adds the entries of a YAML merge key, `<<`, to `inherited`. If several mappings have the same key, the
+    /// first mapping wins.
     private void applyMergeKey(Tree value, SequencedMap<String, Mapping.Entry> inherited) {
         switch (value) {
             case Mapping mapping -> mapping.entries().forEach(inherited::putIfAbsent);
@@ -198,6 +200,7 @@ final class YamlDocuments {
         }
     }
 
+    /// Returns the tag if `!reset` or `!override`, otherwise an empty string. Reports an unknown tag.
     private String parseMergeTag(Event event, Optional<String> tag) {
         String name = tag.orElse("");
         if (name.equals("!reset") || name.equals("!override")) {
@@ -223,7 +226,7 @@ final class YamlDocuments {
         };
     }
 
-    /// Creates an exception of the parser's own type, which ends the reading.
+    /// Creates an exception of the YAML library's own type, which aborts parsing at the event's position.
     private static ParserException failure(Event event, String message) {
         return new ParserException(OWN_ERROR_CONTEXT, Optional.empty(), message, event.getStartMark());
     }

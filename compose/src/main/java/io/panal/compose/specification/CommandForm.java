@@ -8,7 +8,7 @@ import io.panal.core.text.ShellWords;
 import java.util.List;
 import java.util.Optional;
 
-/// Splits a command line into words like a shell, but expands nothing.
+/// Parses the short syntax of a command: splits a string into words as a shell does, but expands nothing.
 final class CommandForm {
 
     private CommandForm() {}

@@ -30,8 +30,7 @@ import io.panal.compose.specification.KeyShape.Section;
 import io.panal.compose.specification.KeyShape.WithShortForm;
 import java.util.Optional;
 
-/// The keys that all containers share: those of services, of jobs, and of commands that run before a service
-/// starts.
+/// The schema of the compose keys that all containers share: services, jobs and `pre_start` commands.
 final class ContainerKeys {
     private static final KeyShape LOGGING = new Section(
             "logging",
@@ -51,7 +50,7 @@ final class ContainerKeys {
             key("weight", INTEGER),
             key("weight_device", items(section("blkio_weight", requiredKey("path", TEXT), requiredKey("weight", INTEGER)))));
 
-    /// Devices selected by their capabilities, for `gpus` and `deploy`.
+    /// The schema of a request for devices by capability, as used in `gpus` and `deploy`.
     static final Section DEVICE_REQUEST = section(
             "device request",
             key("capabilities", TEXTS),
@@ -126,7 +125,7 @@ final class ContainerKeys {
                             key("image", IMAGE_MOUNT_OPTIONS))),
             "target");
 
-    /// Like `--mount` of `docker run`; there is no short form.
+    /// The schema of `mounts`, which resembles `--mount` of `docker run` and has no short syntax.
     private static final KeyShape MOUNTS = uniqueItems(
             section(
                     "mount",
@@ -247,7 +246,9 @@ final class ContainerKeys {
 
     private ContainerKeys() {}
 
-    /// Configs or secrets as files in a container.
+    /// Returns the schema of a list of configs or secrets that are mounted as files in a container.
+    ///
+    /// @param defaultTarget the default path in the container, in which `{source}` stands for the object's name
     static KeyShape fileReferences(String defaultTarget) {
         return uniqueItems(
                 new WithShortForm(

@@ -19,7 +19,7 @@ import io.panal.compose.tree.Tree;
 import java.util.List;
 import java.util.Optional;
 
-/// The keys of `deploy`: how a cluster runs a service.
+/// The schema of a service's `deploy` section, which configures how a swarm runs the service.
 final class DeployKeys {
     private static final KeyShape GENERIC_RESOURCES = items(section(
             "generic resource",
@@ -69,7 +69,8 @@ final class DeployKeys {
 
     private DeployKeys() {}
 
-    /// Compose takes the words of `restart` here too.
+    /// Converts `no`, `always` and `unless-stopped` to a swarm restart condition, with a warning. Compose accepts
+    /// these values of `restart` in `restart_policy` too.
     private static Optional<Tree> normalizeRestartCondition(Tree input, ShortForm.Reporter reporter) {
         if (!(input instanceof Scalar scalar)
                 || !List.of("no", "always", "unless-stopped").contains(scalar.text())) {
@@ -80,6 +81,7 @@ final class DeployKeys {
         return Optional.of(Scalar.ofString(scalar.place(), condition));
     }
 
+    /// Returns the schema that `update_config` and `rollback_config` share.
     private static KeyShape updateConfigShape() {
         return section(
                 "changes",

@@ -6,22 +6,24 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
 
-/// The structure of a key's value. It determines how values are checked, converted to their long form and merged.
+/// The schema of a compose key's value, which determines how the value is validated, converted to the long syntax
+/// and merged.
 public sealed interface KeyShape {
-    /// A single value. A later file's value replaces an earlier one.
+    /// The schema of a scalar. A later file's value replaces the earlier value.
     ///
-    /// @param choices the allowed values, where `*` stands for any rest of the text; if empty, all are allowed
+    /// @param choices the allowed values, in which a trailing `*` matches any suffix; if empty, all values are
+    ///     allowed
     record Value(ValueKind kind, List<String> choices) implements KeyShape {
         public Value {
             choices = List.copyOf(choices);
         }
     }
 
-    /// A mapping with the specification's keys, and any keys that begin with `x-`. Files are merged key by key.
+    /// The schema of a mapping with fixed keys, plus any keys that begin with `x-`. Files are merged key by key.
     ///
-    /// @param name the name in the words of the specification
-    /// @param discriminator a key that must have the same value in both files; otherwise the later file's section
-    ///     replaces the earlier one
+    /// @param name the section's name in the specification
+    /// @param discriminator a key that must have the same value in both files for a merge; otherwise the later
+    ///     section replaces the earlier section
     record Section(String name, SequencedMap<String, SpecificationKey> keys, Optional<String> discriminator)
             implements KeyShape {
         public Section {
@@ -29,35 +31,40 @@ public sealed interface KeyShape {
         }
     }
 
-    /// A mapping with names that the user chooses. Files are merged name by name.
+    /// The schema of a mapping whose keys the user chooses, and whose values all have one shape. Files are merged
+    /// key by key.
     record Names(KeyShape value) implements KeyShape {}
 
-    /// A list.
+    /// The schema of a list: the shape of each item, and the rule for merging the lists of two files.
     record Items(KeyShape item, MergeRule mergeRule) implements KeyShape {}
 
-    /// A value that also has a short form.
+    /// The schema of a value that also has a short syntax.
+    ///
+    /// @param expandedShape the schema of the value after the short syntax is expanded
     record WithShortForm(ShortForm form, KeyShape expandedShape) implements KeyShape {}
 
-    /// Any value. A later file's value replaces an earlier one.
+    /// The schema that accepts any value. A later file's scalar replaces the earlier value; mappings and lists are
+    /// merged.
     record Anything() implements KeyShape {}
 
-    /// How the lists of two files are merged.
+    /// The rule for merging a list that two compose files both define.
     sealed interface MergeRule {
-        /// Appends the later items, without repeating equal ones.
+        /// Appends the later file's items to the list, skipping duplicates.
         record Appended() implements MergeRule {}
 
-        /// Appends the later items. An item replaces an earlier one with the same values at these keys.
+        /// Appends the later file's items to the list. An item replaces an earlier item that has the same
+        /// values at `keys`.
         record ByKeys(List<String> keys) implements MergeRule {
             public ByKeys {
                 keys = List.copyOf(keys);
             }
         }
 
-        /// The later list replaces the earlier one.
+        /// Replaces the earlier file's list with the later file's list.
         record Replaced() implements MergeRule {}
     }
 
-    /// The shape of the long form.
+    /// Returns the schema of the long syntax; this schema if there is no short syntax.
     default KeyShape longForm() {
         return this instanceof WithShortForm(ShortForm _, KeyShape written) ? written.longForm() : this;
     }

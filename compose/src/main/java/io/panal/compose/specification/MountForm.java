@@ -7,10 +7,10 @@ import io.panal.compose.tree.Tree;
 import java.util.List;
 import java.util.Optional;
 
-/// Reads `[SOURCE:]TARGET[:OPTIONS]` for volumes and devices.
+/// Parses the short syntax `[SOURCE:]TARGET[:OPTIONS]` of volumes and devices.
 ///
-/// A source that begins with `/`, `.` or `~` is a path of the host. Everything else is the name of a volume, even
-/// a single letter.
+/// A source that begins with `/`, `.` or `~` is a host path. Every other source is a volume name, even a single
+/// letter.
 final class MountForm {
     static final ShortForm VOLUME = new ShortForm("data:/var/lib/data:ro", MountForm::expandVolume);
     static final ShortForm DEVICE = new ShortForm("/dev/ttyUSB0:/dev/ttyS0:rw", MountForm::expandDevice);
@@ -50,6 +50,7 @@ final class MountForm {
         return Optional.of(mount);
     }
 
+    /// Returns the mount with one short-syntax option, such as `ro`, applied; empty for an unknown option.
     private static Optional<Mapping> withOption(Mapping mount, String option, Scalar input) {
         return switch (option) {
             case "rw" -> Optional.of(mount);
@@ -83,6 +84,7 @@ final class MountForm {
         return Optional.of(parts.size() > 2 ? device.with("permissions", scalarAt(scalar, parts.get(2))) : device);
     }
 
+    /// Creates a string scalar with the source position of another scalar.
     private static Scalar scalarAt(Scalar origin, String text) {
         return Scalar.ofString(origin.place(), text);
     }

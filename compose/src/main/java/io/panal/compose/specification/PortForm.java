@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Reads `[[ADDRESS:]PUBLISHED:]TARGET[/PROTOCOL]`, where both ports may be ranges.
+/// Parses the short port syntax `[[ADDRESS:]PUBLISHED:]TARGET[/PROTOCOL]`, in which both ports may be ranges.
 final class PortForm {
     static final ShortForm SHORT = new ShortForm("127.0.0.1:8080-8081:80-81/tcp", (typed, complaint) -> switch (typed) {
         case Sequence sequence -> expandPorts(sequence, complaint);
@@ -52,7 +52,9 @@ final class PortForm {
         return Optional.of(new Sequence(sequence.place(), ports));
     }
 
-    /// @return empty if the text is invalid; `reporter` has then received the error
+    /// Expands one port in the short syntax to long-syntax mappings, one for each target port.
+    ///
+    /// @return the mappings; empty if the text is invalid, after the error was reported
     private static List<Tree> expandPort(Scalar input, Reporter reporter) {
         int slash = input.text().lastIndexOf('/');
         String ports = slash < 0 ? input.text() : input.text().substring(0, slash);
@@ -91,6 +93,7 @@ final class PortForm {
         return expanded;
     }
 
+    /// Creates a string scalar with the source position of another scalar.
     private static Scalar scalarAt(Scalar origin, String text) {
         return Scalar.ofString(origin.place(), text);
     }

@@ -30,7 +30,7 @@ import io.panal.compose.specification.KeyShape.Section;
 import io.panal.compose.specification.KeyShape.WithShortForm;
 import java.util.List;
 
-/// The keys of services and jobs, in addition to those of all containers.
+/// The schema of compose services and jobs, which extends the keys in [ContainerKeys].
 final class ServiceKeys {
     private static final KeyShape BUILD = new WithShortForm(
             ShortForms.singleKey("context"),
@@ -98,6 +98,7 @@ final class ServiceKeys {
                     "published",
                     "protocol"));
 
+    /// The keys that services and jobs share, beyond the keys of every container.
     private static final Section WORKLOAD = section(
             "workload",
             key("build", BUILD),
@@ -109,6 +110,7 @@ final class ServiceKeys {
             key("tty", BOOLEAN),
             key("profiles", TEXTS));
 
+    /// The schema of a hook command, such as an item of `post_start` or `pre_stop`.
     private static final Section HOOK = section(
             "hook",
             requiredKey("command", COMMAND),

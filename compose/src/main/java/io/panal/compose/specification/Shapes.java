@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
 
-/// Shapes that many keys share.
+/// The value schemas that many compose keys share, and factories for building schemas.
 final class Shapes {
     static final KeyShape TEXT = value(ValueKind.TEXT);
     static final KeyShape BOOLEAN = value(ValueKind.BOOLEAN);
@@ -23,22 +23,23 @@ final class Shapes {
     static final KeyShape MODE = value(ValueKind.MODE);
     static final KeyShape PATH = value(ValueKind.PATH);
 
-    /// A list of texts.
+    /// The schema of a list of strings.
     static final KeyShape TEXTS = items(TEXT);
 
-    /// A list of texts, or a single text.
+    /// The schema of a list of strings that may be written as a single string.
     static final KeyShape ONE_OR_MORE = new WithShortForm(ShortForms.SINGLE_ITEM, TEXTS);
 
     static final KeyShape PATHS = new WithShortForm(ShortForms.SINGLE_ITEM, items(PATH));
 
-    /// A command and its arguments. A later file replaces the whole command, because a mixture of two would make
-    /// no sense.
+    /// The schema of a command with arguments. A later file replaces the whole command, because a mixture of two
+    /// commands would make no sense.
     static final KeyShape COMMAND = new WithShortForm(ShortForms.COMMAND_LINE, new Items(TEXT, new MergeRule.Replaced()));
 
-    /// Texts with names that the user chooses, such as labels.
+    /// The schema of a string map with user-defined keys, such as labels, which may be written as a list of
+    /// `NAME=VALUE`.
     static final KeyShape PAIRS = new WithShortForm(ShortForms.PAIRS, new Names(TEXT));
 
-    /// Environment variables.
+    /// The schema of environment variables, written as a map or as a list of `NAME=VALUE`.
     static final KeyShape VARIABLES = new WithShortForm(ShortForms.PAIRS, new Names(value(ValueKind.VARIABLE)));
 
     static final KeyShape EXTRA_HOSTS = new WithShortForm(ShortForms.HOSTS, TEXTS);
@@ -61,7 +62,7 @@ final class Shapes {
         return new Items(item, new MergeRule.Appended());
     }
 
-    /// A list in which no two items have the same values at these keys.
+    /// Returns the schema of a list in which no two items have the same values at `keys`.
     static KeyShape uniqueItems(KeyShape item, String... keys) {
         return new Items(item, new MergeRule.ByKeys(List.of(keys)));
     }
@@ -70,7 +71,7 @@ final class Shapes {
         return new Section(name, byName(List.of(keys)), Optional.empty());
     }
 
-    /// A section with its own keys and those of other sections.
+    /// Returns the schema of a section that inherits the keys of `others`, and adds `keys`.
     static Section section(String name, List<Section> others, SpecificationKey... keys) {
         SequencedMap<String, SpecificationKey> all = new LinkedHashMap<>();
         others.forEach(other -> all.putAll(other.keys()));
@@ -84,7 +85,8 @@ final class Shapes {
         return byName;
     }
 
-    /// Names of a project's objects that a service uses, with the service's own settings for each.
+    /// Returns the schema of a service's references to objects of the project: a list of names, or a map from each
+    /// name to the service's `settings` for that object.
     static KeyShape referencesWith(Section settings) {
         return new WithShortForm(ShortForms.nameList(settings), new Names(settings));
     }

@@ -4,23 +4,25 @@ import io.panal.compose.tree.Place;
 import io.panal.compose.tree.Tree;
 import java.util.Optional;
 
-/// A short form of a value.
+/// A short syntax of a compose value, with the conversion to the long syntax.
 ///
-/// @param example an example, as a user may write it
-/// @param expander converts values to the long form; returns long forms unchanged
+/// @param example an example as a user may write it
+/// @param expander the function that converts a value to the long syntax, and returns a value in the long syntax
+///     unchanged
 public record ShortForm(String example, Expander expander) {
-    /// Converts a value to its long form.
+    /// Converts a compose value from the short syntax to the long syntax.
     @FunctionalInterface
     public interface Expander {
-        /// @return empty if the value is invalid; `reporter` has then received the error
+        /// Returns the value in the long syntax; empty if the value is invalid, after the error was reported.
         Optional<Tree> expand(Tree input, Reporter reporter);
     }
 
-    /// Receives errors and warnings.
+    /// Receives the errors and warnings found while a short syntax is parsed.
     public interface Reporter {
+        /// Reports an invalid value at a position in the compose file.
         void error(Place place, String message);
 
-        /// For a slip that compose lets pass.
+        /// Reports a warning about a mistake that Compose tolerates.
         void warn(Place place, String message);
     }
 }

@@ -15,18 +15,20 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.Function;
 
-/// Short forms that several keys share.
+/// The short syntaxes that several compose keys share.
 final class ShortForms {
-    /// A single value instead of a list with one item.
+    /// The short syntax that writes a list with one item as a single value.
     static final ShortForm SINGLE_ITEM = ofScalar("a", typed -> new Sequence(typed.place(), List.of(typed)));
 
+    /// The short syntax that writes a command as one string, which is split into shell words.
     static final ShortForm COMMAND_LINE = new ShortForm("sh -c \"echo a\"", CommandForm::split);
 
+    /// The short syntax that writes a health check's `test` as a string, which implies `CMD-SHELL`.
     static final ShortForm HEALTH_TEST = ofScalar(
             "curl localhost",
             typed -> new Sequence(typed.place(), List.of(Scalar.ofString(typed.place(), "CMD-SHELL"), typed)));
 
-    /// `[A=1, B]` instead of `{A: 1, B: }`.
+    /// The short syntax that writes a map as a list: `[A=1, B]` instead of `{A: 1, B: }`.
     static final ShortForm PAIRS = new ShortForm("[A=1]", (typed, complaint) -> switch (typed) {
         case Sequence sequence -> expandPairs(sequence, complaint);
         case Mapping _, Scalar _ -> Optional.of(typed);
@@ -37,16 +39,18 @@ final class ShortForms {
         return Optional.of(isAll ? new Sequence(typed.place(), List.of(Mapping.of("count", typed))) : typed);
     });
 
+    /// The short syntax that sets a ulimit's `soft` and `hard` values with one number.
     static final ShortForm ULIMIT =
             ofScalar("1024", typed -> Mapping.of("soft", typed).with("hard", typed));
 
+    /// The alternative syntaxes of `extra_hosts`, which are all converted to a list of `NAME=ADDRESS`.
     static final ShortForm HOSTS = new ShortForm("{db: 10.0.0.1}", (typed, complaint) -> switch (typed) {
         case Mapping mapping -> Optional.of(expandHostMap(mapping));
         case Sequence sequence -> expandHostList(sequence, complaint);
         case Scalar _ -> Optional.of(typed);
     });
 
-    /// In old files, `external: {name: x}` instead of `external: true` and `name: x`.
+    /// The legacy syntax `external: {name: x}`, which stands for `external: true` and `name: x`.
     static final ShortForm EXTERNAL = new ShortForm(
             "external: {name: x}",
             (typed, _) -> Optional.of(typed instanceof Mapping mapping ? expandLegacyExternal(mapping) : typed));
@@ -61,12 +65,12 @@ final class ShortForms {
         return old.at("name").map(name -> external.with("name", name)).orElse(external);
     }
 
-    /// A single value instead of a section with only this key.
+    /// Returns the short syntax in which a scalar stands for a section that has only `key`.
     static ShortForm singleKey(String key) {
         return ofScalar(key + "'s value", typed -> Mapping.of(key, typed));
     }
 
-    /// A list of names instead of sections without values.
+    /// Returns the short syntax in which a list of names stands for a map of sections with default values.
     static ShortForm nameList(Section section) {
         return new ShortForm("[a, b]", (typed, complaint) -> {
             if (!(typed instanceof Sequence sequence)) {
@@ -95,7 +99,8 @@ final class ShortForms {
         return untouched;
     }
 
-    /// The text of a list's item.
+    /// Returns the string value of a list item. Reports an error and returns empty if the item is null or not a
+    /// scalar.
     static Optional<String> requireString(Tree item, Reporter complaint) {
         if (item instanceof Scalar scalar && !scalar.isNull()) {
             return Optional.of(scalar.text());
@@ -104,6 +109,8 @@ final class ShortForms {
         return Optional.empty();
     }
 
+    /// Returns a short syntax that expands non-null scalars with a function, and leaves all other values
+    /// unchanged.
     private static ShortForm ofScalar(String example, Function<Scalar, Tree> expander) {
         Expander longForm = (input, _) ->
                 Optional.of(input instanceof Scalar scalar && !scalar.isNull() ? expander.apply(scalar) : input);

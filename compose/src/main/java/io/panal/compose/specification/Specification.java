@@ -21,9 +21,9 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 
-/// The whole compose specification.
+/// The schema of a whole compose file, according to the Compose specification.
 public final class Specification {
-    /// A service.
+    /// The schema of one entry of `services`.
     public static final Section SERVICE = ServiceKeys.SERVICE;
 
     private static final KeyShape STRING_MAP = new Names(TEXT);
@@ -102,7 +102,7 @@ public final class Specification {
             ShortForms.singleKey("path"),
             section("include", requiredKey("path", PATHS), key("env_file", PATHS), key("project_directory", PATH))));
 
-    /// A compose file.
+    /// The schema of a compose file's top level.
     public static final Section PROJECT = section(
             "project",
             key("version", TEXT),
@@ -118,7 +118,7 @@ public final class Specification {
 
     private Specification() {}
 
-    /// All keys by their paths, such as `services.*.ports[].target`.
+    /// Returns all keys of the specification by path, such as `services.*.ports[].target`.
     public static SequencedMap<String, SpecificationKey> keys() {
         SequencedMap<String, SpecificationKey> keys = new LinkedHashMap<>();
         collectKeys(PROJECT, "", keys);

@@ -2,9 +2,9 @@ package io.panal.compose.specification;
 
 import java.util.Optional;
 
-/// A key of the specification.
+/// The definition of one key in the Compose specification.
 ///
-/// @param defaultValue the default value; `{a}` in it stands for the value of the key `a` in the same section
+/// @param defaultValue the default value, in which `{a}` stands for the value of the key `a` in the same section
 public record SpecificationKey(String name, KeyShape shape, boolean isRequired, Optional<String> defaultValue) {
     static SpecificationKey key(String name, KeyShape shape) {
         return new SpecificationKey(name, shape, false, Optional.empty());

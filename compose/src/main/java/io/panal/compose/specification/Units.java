@@ -6,22 +6,23 @@ import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.Optional;
 
-/// Sizes and durations in the specification's format.
+/// Parses byte sizes, durations and numbers in the formats of the Compose specification.
 public final class Units {
 
     private Units() {}
 
-    /// A size in bytes, or -1 for no limit.
+    /// Parses a size such as `512m` into bytes; `-1` means no limit. Returns empty for invalid input.
     public static Optional<Long> parseBytes(String text) {
         return text.equals("-1") ? Optional.of(-1L) : Sizes.parse(text.strip());
     }
 
-    /// Reads `1m30s`, `1.5h` or `2d`; empty if the unit is missing, except for `0`.
+    /// Parses a duration such as `1m30s`, `1.5h` or `2d`. Returns empty if the duration is invalid, is negative,
+    /// or lacks a unit and is not `0`.
     public static Optional<Duration> parseDuration(String text) {
         return Durations.parseWithDays(text).filter(duration -> !duration.isNegative());
     }
 
-    /// Reads a number that consists only of digits and at most one point, without exponent.
+    /// Parses a decimal number with an optional minus sign and no exponent. Returns empty for invalid input.
     static Optional<BigDecimal> parseDecimal(String text) {
         boolean isNegative = text.startsWith("-");
         String digits = isNegative ? text.substring(1) : text;

@@ -6,15 +6,17 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 
-/// Converts single values to the standard format of their kind.
+/// Validates the scalars of a compose file, and converts each scalar to the canonical format of the expected
+/// [ValueKind].
 public final class ValueForms {
     private static final int PORT_MAX = 65535;
 
     private ValueForms() {}
 
-    /// Texts stay unchanged, numbers and booleans lose their quotes, and sizes become bytes.
+    /// Converts a scalar to the canonical format: strings stay unchanged, numbers and booleans are unquoted, and
+    /// sizes become bytes.
     ///
-    /// @return empty if the value does not match the kind
+    /// @return the converted scalar; empty if the value does not match the kind
     public static Optional<Scalar> normalize(ValueKind kind, Scalar input) {
         String text = input.text();
         return switch (kind) {
@@ -33,12 +35,13 @@ public final class ValueForms {
         };
     }
 
-    /// Whether the text is a boolean only in old versions of YAML, such as `yes`.
+    /// Returns whether the string is a boolean only in YAML 1.1 and older, such as `yes`.
     public static boolean isLegacyBoolean(String text) {
         return normalizeBoolean(text).filter(canonical -> !canonical.equalsIgnoreCase(text)).isPresent();
     }
 
-    /// Whether a file mode was probably meant as an octal number, although YAML reads it as decimal.
+    /// Returns whether a file mode such as `644` was probably meant as octal, although YAML parses the number as
+    /// decimal.
     public static boolean isAmbiguousMode(Scalar mode) {
         return mode.form() == Scalar.Form.PLAIN && mode.text().matches("[1-7][0-7]{2,3}");
     }
@@ -80,7 +83,8 @@ public final class ValueForms {
         return isInteger ? Optional.of(String.valueOf(Long.parseLong(text))) : Optional.empty();
     }
 
-    /// A quoted mode is octal. Without quotes, YAML's rules apply: only `0440` and `0o440` are octal.
+    /// Parses file permissions; empty if invalid. A quoted mode is octal. Without quotes, YAML's rules apply: only
+    /// the forms `0440` and `0o440` are octal.
     private static Optional<Integer> parseFileMode(Scalar input) {
         String digits = input.text().replaceFirst("^0[oO]", "0");
         boolean isOctal = input.form() == Scalar.Form.QUOTED || digits.startsWith("0");
@@ -88,6 +92,7 @@ public final class ValueForms {
         return isMode ? Optional.of(Integer.parseInt(digits, isOctal ? 8 : 10)) : Optional.empty();
     }
 
+    /// Wraps the text, if present, in an unquoted scalar with the source position of another scalar.
     private static Optional<Scalar> plainScalarAt(Scalar origin, Optional<String> text) {
         return text.map(value -> Scalar.ofPlain(origin.place(), value));
     }

@@ -1,12 +1,12 @@
 package io.panal.compose.specification;
 
-/// The type of a single value.
+/// The type of a scalar in a compose file, which determines how the scalar is validated and normalized.
 public enum ValueKind {
-    /// An empty text counts as missing.
+    /// A string, where an empty string counts as a missing key.
     TEXT("a text"),
-    /// May be empty.
+    /// A string that may be empty, such as the inline content of a config.
     CONTENT("a text"),
-    /// May be null.
+    /// An environment variable's value, where null takes the value from the client's environment.
     VARIABLE("a text, or nothing for the value from the environment"),
     BOOLEAN("`true` or `false`"),
     INTEGER("a whole number"),
@@ -19,6 +19,7 @@ public enum ValueKind {
     PORTS("a port, or a range as in `8080-8090`"),
     NAME("a name of two or more letters, digits, `_`, `.` and `-`"),
     PATH("a path, from the folder of the project"),
+    /// A build context: a local path, or a remote address such as a Git URL.
     SOURCE("a path or an address");
 
     private final String description;
@@ -27,7 +28,7 @@ public enum ValueKind {
         this.description = description;
     }
 
-    /// For messages such as "must be a whole number".
+    /// Returns a description of the valid values, for error messages such as "must be a whole number".
     public String description() {
         return description;
     }

@@ -1,7 +1,7 @@
-/// The compose specification as data: the type, short form and default value of each key, and how files are
+/// Describes the Compose specification as data: the type, short syntax and default of each key, and how files are
 /// merged. Start at [Specification].
 ///
-/// **Invariant:** this package does not know files, variables or clusters.
+/// **Invariant:** this package does not depend on files, variables or clusters.
 @NullMarked
 package io.panal.compose.specification;
 

@@ -18,11 +18,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The bind mounts of one service, of which none becomes an empty directory in silence.
+/// Plans the bind mounts of one compose service, so that no mount silently becomes an empty directory.
 ///
-/// An absolute source is a path of whichever node runs the task. A relative one is a path of the client's host: its
-/// files are copied to the nodes, or the service is pinned to the node that has them, or the mount is refused.
-/// If the service's constraints exclude that node, the source is a path of the other nodes, as in Docker.
+/// An absolute source is a path on whichever node runs the task. A relative source is a path on the client's host:
+/// the files are copied to the nodes, or the service is pinned to the node that has the files, or the mount is
+/// rejected. If the service's constraints exclude that node, the source is a path on the other nodes, as in
+/// Docker.
 final class BindMounts {
 
     private final String serviceName;
@@ -31,14 +32,18 @@ final class BindMounts {
     private final List<Copy> copies = new ArrayList<>();
     private Optional<StackPlan.Pin> pin = Optional.empty();
 
-    /// @param name the service's full name
+    /// Creates the planner for the bind mounts of one service.
+    ///
+    /// @param name the service's name in the swarm, with the stack's prefix
     BindMounts(String name, ProjectPart service, Project project) {
         this.serviceName = name;
         this.service = service;
         this.project = project;
     }
 
-    /// @return empty if a copy takes the place of the mount
+    /// Plans one bind mount, and records any file copy or node constraint that the mount needs.
+    ///
+    /// @return the mount; empty if a config or secret with a copy of the files replaces the mount
     Optional<Mount> plan(ProjectPart mount) {
         if (mount.relativePath("source").isEmpty()) {
             return Optional.of(planAbsoluteMount(mount));
@@ -54,9 +59,10 @@ final class BindMounts {
         return isCopied ? Optional.empty() : Optional.of(toBindMount(mount, createsHostPath(mount) && !runsElsewhere));
     }
 
+    /// Plans a bind mount with an absolute source, and warns if written data would differ from node to node.
     private Mount planAbsoluteMount(ProjectPart mount) {
-        // The short form implies `create_host_path`, but Docker's swarm passes that over. The path may lie on a share
-        // that is not mounted, where a new directory would become an empty database.
+        // The short syntax implies `create_host_path`, but Docker Swarm ignores that. The path may be on an
+        // unmounted network share, where a new directory would become an empty database.
         boolean isExplicit = !mount.part("bind").place("create_host_path").equals(mount.place("source"));
         boolean isCreatedAndWritable = createsHostPath(mount) && findOverlappingWritableMount(mount).isPresent();
         boolean isOnOneNode = constraints().stream().anyMatch(BindMounts::namesOneNode);
@@ -71,10 +77,13 @@ final class BindMounts {
         return toBindMount(mount, (createsHostPath(mount) && isExplicit) || (isCreatedAndWritable && isOnOneNode));
     }
 
-    /// Why files cannot be copied, and what to do if the service cannot be pinned either.
+    /// The reason why a mount's files cannot be copied to the nodes, with advice in case the service cannot be
+    /// pinned either.
     private record CopyFailure(String reason, String advice) {}
 
-    /// Copies the files if that is possible.
+    /// Plans to copy a read-only mount's files to the nodes as a config or secret.
+    ///
+    /// @return the reason why copying is impossible; empty on success
     private Optional<CopyFailure> tryCopy(ProjectPart mount) {
         if (!mount.isTrue("read_only")) {
             return Optional.of(new CopyFailure(
@@ -94,7 +103,9 @@ final class BindMounts {
         return reason.map(text -> new CopyFailure(text, "mount less, or put the files into the image or a named volume"));
     }
 
-    /// @return why not
+    /// Adds the files to the plan as a config or secret, unless the size limit is exceeded.
+    ///
+    /// @return the error message; empty on success
     private Optional<String> addCopy(ProjectPart mount, PackedFiles files) {
         boolean isSecret = CopiedFiles.arePrivate(files);
         int limit = isSecret ? Contents.SECRET_BYTES_LIMIT : Contents.CONFIG_BYTES_LIMIT;
@@ -117,8 +128,8 @@ final class BindMounts {
         return Optional.empty();
     }
 
-    /// A writable mount of the same path, or of one above or below it, in any service. `/` and the like do not
-    /// count.
+    /// Finds a writable bind mount, in any service, of the same host path or of an ancestor or descendant. System
+    /// paths such as `/` do not count as ancestors.
     private Optional<ProjectPart> findOverlappingWritableMount(ProjectPart mount) {
         String hostPath = source(mount);
         return Stream.of("services", "jobs")
@@ -130,6 +141,10 @@ final class BindMounts {
                 .findFirst();
     }
 
+    /// Constrains the service to the node that has the mount's files, because the files cannot be copied.
+    ///
+    /// Only warns if the service's own constraints exclude that node. Reports an error if no node has the files,
+    /// or if the node cannot run all tasks.
     private void pinToNode(ProjectPart mount, CopyFailure obstacle) {
         String cause = "%s cannot be copied to the nodes, because %s".formatted(relativeSource(mount), obstacle.reason());
         String advice = "%s; for a path that the nodes have, write an absolute one".formatted(obstacle.advice());
@@ -159,6 +174,11 @@ final class BindMounts {
         }
     }
 
+    /// Records the bind mount that restricts the service's placement. A mount whose source is written to replaces
+    /// an earlier record.
+    ///
+    /// @param constraint the placement constraint to add; empty if the service's constraints exclude the node with
+    ///     the files
     private void recordPin(ProjectPart mount, Optional<String> constraint) {
         boolean hasData = findOverlappingWritableMount(mount).isPresent();
         if (pin.isEmpty() || hasData) {
@@ -167,7 +187,8 @@ final class BindMounts {
         }
     }
 
-    /// What the file says against running all tasks on that node.
+    /// Returns why `max_replicas_per_node` or global mode forbids running all of the service's tasks on the node
+    /// with the bind mount's files; empty if there is no conflict.
     private Optional<String> findPlacementConflict(Sharing.WithNode shared) {
         ProjectPart deploy = service.part("deploy");
         List<Constraint> constraints = constraints();
@@ -204,6 +225,7 @@ final class BindMounts {
         return mount.text("source").orElse("");
     }
 
+    /// Returns the mount's source as written in the compose file; an empty string if the source is absolute.
     private static String relativeSource(ProjectPart mount) {
         return mount.relativePath("source").orElse("");
     }
@@ -237,17 +259,19 @@ final class BindMounts {
                 Optional.empty());
     }
 
-    /// This and the following methods answer for the mounts that were planned so far.
+    /// Returns the node constraint that the mounts planned so far require; empty if none is needed.
     Optional<StackPlan.Pin> pin() {
         return pin;
     }
 
+    /// Returns references to the configs that hold the copied files of the mounts planned so far.
     Stream<ConfigReference> configs() {
         return copies.stream()
                 .filter(copy -> !copy.isSecret())
                 .map(copy -> new ConfigReference(Optional.of(copy.target()), "", copy.name()));
     }
 
+    /// Returns references to the secrets that hold the copied files of the mounts planned so far.
     Stream<SecretReference> secrets() {
         return copies.stream()
                 .filter(Copy::isSecret)

@@ -4,31 +4,43 @@ import io.panal.core.codec.PackedFiles;
 import io.panal.core.model.Node;
 import java.util.List;
 
-/// The host that has the compose file, for mounts such as `./site:/www`. Paths are absolute.
+/// Gives the stack planner access to the host with the compose file, for relative bind mounts such as
+/// `./site:/www`. All path arguments are absolute.
 public interface ClientHost {
-    /// Reads a file, or a directory with all that is in it. It follows a link only if the path itself is one.
+    /// Reads a file, or a directory recursively, up to a total size. Follows a symlink only if `path` is the
+    /// symlink.
     Files readFiles(String path, int atMostBytes);
 
-    /// Finds the node for which the path is the same file as for the client.
+    /// Finds the swarm node on which the path refers to the same file as on the client.
     Sharing findSharingNode(String path);
 
+    /// Returns whether a file or directory exists at an absolute path on the client's host.
     boolean exists(String path);
 
+    /// The result of reading a bind mount's source in order to copy the files to the nodes.
     sealed interface Files {
+        /// The complete contents of the mounted file or directory.
         record Whole(PackedFiles files) implements Files {}
 
+        /// The result for a source that cannot be copied to the nodes.
+        ///
         /// @param reason the reason for the user, such as `it is larger than 1000KiB`
         record NotCopyable(String reason) implements Files {}
     }
 
+    /// The result of searching for a swarm node that shares a path with the client's host.
     sealed interface Sharing {
+        /// The result if `node` has the same files at the path as the client.
+        ///
         /// @param others the other nodes of the swarm
         record WithNode(Node node, List<Node> others) implements Sharing {}
 
+        /// The result if no node shares the path with the client.
+        ///
         /// @param reason the reason for the user
         record None(String reason) implements Sharing {}
 
-        /// The command works without a swarm.
+        /// The result if no node was queried, because the command works without a swarm.
         record NotChecked() implements Sharing {}
     }
 }

@@ -12,11 +12,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The configs and secrets that a stack creates, with their content.
+/// Plans the configs and secrets that a stack creates, and loads the content from a file, a variable or inline
+/// text.
 final class Contents {
-    /// Managers refuse data of this size and above.
+    /// The exclusive size limit of a config: managers reject data of this size and above.
     static final int CONFIG_BYTES_LIMIT = 1_024_000;
 
+    /// The exclusive size limit of a secret.
     static final int SECRET_BYTES_LIMIT = 512_000;
 
     private final Project project;
@@ -56,7 +58,8 @@ final class Contents {
         return part.text("template_driver").map(driver -> new LogDriverLike(driver, Map.of()));
     }
 
-    /// Base64.
+    /// Returns the content of a config or secret in Base64. Reports an error and returns an empty string if there
+    /// is no valid content.
     private String readBase64(ProjectPart part, int limitBytes) {
         for (String key : List.of("content", "environment", "file")) {
             if (part.has(key)) {
@@ -68,6 +71,7 @@ final class Contents {
         return "";
     }
 
+    /// Loads and decrypts the content, and reports an error if the content is empty or too large.
     private byte[] readValidated(ProjectPart part, String key, int limitBytes) {
         Optional<byte[]> found = readRaw(part, key, limitBytes).flatMap(stored -> decryptIfNeeded(part, key, stored));
         found.filter(bytes -> bytes.length == 0)
@@ -77,7 +81,7 @@ final class Contents {
         return found.filter(bytes -> bytes.length < limitBytes).orElse(new byte[0]);
     }
 
-    /// Whether the file says that what sops has encrypted is deployed as it is.
+    /// Returns whether the definition has `x-sops: keep`, which deploys sops-encrypted content without decryption.
     static boolean staysEncrypted(ProjectPart part) {
         return part.choice(SopsFormat.KEY, List.of(SopsFormat.KEEP), word -> word)
                 .isPresent();
@@ -103,7 +107,8 @@ final class Contents {
         return plain instanceof Result.Content(byte[] bytes) ? Optional.of(bytes) : Optional.empty();
     }
 
-    /// Empty after an error that is already reported.
+    /// Loads the undecrypted content from the source `key`: `content`, `environment` or `file`. Returns empty
+    /// after reporting an error.
     private Optional<byte[]> readRaw(ProjectPart part, String key, int limitBytes) {
         String value = part.text(key).orElse("");
         return switch (key) {

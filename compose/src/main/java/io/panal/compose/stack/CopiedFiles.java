@@ -14,9 +14,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The configs and secrets in which files beside the compose file travel to the nodes.
+/// Collects the generated configs and secrets that deliver bind-mounted files from the project directory to the
+/// nodes.
 final class CopiedFiles {
-    /// Leaves room for the hash of a version.
+    /// Limits the length of a generated config or secret name, leaving room for the hash suffix of a version.
     private static final int NAME_LENGTH_MAX = 55;
 
     private static final int HASH_DIGITS = 6;
@@ -25,20 +26,22 @@ final class CopiedFiles {
 
     private final List<Copy> copies = new ArrayList<>();
 
-    /// What one mount gets.
+    /// The generated config or secret that replaces one bind mount.
     ///
-    /// @param source the source as the file has it
-    /// @param data base 64
+    /// @param source the mount's source as written in the compose file
+    /// @param data the content in Base64
     record Copy(String name, String source, boolean isSecret, String data, FileTarget target) {}
 
-    /// Whether the files belong into a secret, because managers show the content of configs.
+    /// Returns whether any file is not world-readable or contains a private key. Such files need a secret, because
+    /// managers reveal the content of configs.
     static boolean arePrivate(PackedFiles files) {
         return files.entries().stream()
                 .anyMatch(entry -> (entry.mode() & 04) == 0
                         || new String(entry.content(), StandardCharsets.ISO_8859_1).contains("PRIVATE KEY-----"));
     }
 
-    /// A single file is an ordinary config or secret, unless it is empty.
+    /// Serializes files as the data of a config or secret. A single non-empty file is stored as is; everything
+    /// else is packed as [PackedFiles].
     static byte[] content(PackedFiles files) {
         Entry top = files.root();
         boolean isPlain =
@@ -50,8 +53,10 @@ final class CopiedFiles {
                         .serialize();
     }
 
-    /// An owner matters only if it may read or run more than all others. Without it, each user's checkout is
-    /// the same.
+    /// Clears the write bits of group and others, and resets the owner to root unless the owner or group may read
+    /// or execute more than others.
+    ///
+    /// Every user's checkout of the project then yields the same content.
     private static Entry normalizeOwnership(Entry entry) {
         boolean matters = (entry.mode() >> 6 & ~entry.mode() & READ_EXECUTE_BITS) != 0
                 || (entry.mode() >> 3 & ~entry.mode() & READ_EXECUTE_BITS) != 0;
@@ -61,7 +66,9 @@ final class CopiedFiles {
                 entry.path(), entry.kind(), mode, matters ? entry.owner() : PackedFiles.Owner.ROOT, entry.content());
     }
 
-    /// @param service its full name
+    /// Adds the config or secret that replaces one bind mount, and returns the new copy.
+    ///
+    /// @param service the service's name in the swarm
     Copy add(String service, ProjectPart mount, PackedFiles files, Project project) {
         Entry top = normalizeOwnership(files.root());
         String target = mount.text("target").orElse("");
@@ -79,7 +86,8 @@ final class CopiedFiles {
         return copy;
     }
 
-    /// The name comes from the service and the target, so it does not depend on where the project is.
+    /// Generates a unique config or secret name from the service name and mount target, so that the name does not
+    /// depend on the project's location. A long or taken name gets a hash suffix.
     private String generateName(String mount, Project project) {
         String plain = mount.replaceAll("[^a-zA-Z0-9_.-]+", "_").replaceFirst("[_.-]+$", "");
         boolean isTaken = copies.stream().anyMatch(copy -> copy.name().equalsIgnoreCase(plain))

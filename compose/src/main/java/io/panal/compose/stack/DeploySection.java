@@ -13,13 +13,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Mode, updates and placement of a service, from `deploy`.
+/// Converts a compose service's `deploy` section to the service's mode, update configuration and placement.
 final class DeploySection {
     private static final String REPLICAS = "replicas";
 
     private DeploySection() {}
 
-    /// @param completes whether other services wait for its completion; without `mode` it is then a job
+    /// Returns the service's mode and replica count, from `deploy` and `scale`.
+    ///
+    /// @param completes whether other services wait for this service to complete, which makes a job the default
+    ///     mode
     static Mode mode(ProjectPart service, boolean completes) {
         ProjectPart deploy = service.part("deploy");
         Optional<Long> replicas = replicas(service, deploy);
@@ -45,6 +48,7 @@ final class DeploySection {
         return replicas.or(() -> scale);
     }
 
+    /// Reports an error if a global service sets `replicas` or `scale`, and returns `mode`.
     private static Mode validateGlobalMode(ProjectPart service, Mode mode) {
         ProjectPart deploy = service.part("deploy");
         if (deploy.has(REPLICAS)) {
@@ -55,7 +59,9 @@ final class DeploySection {
         return mode;
     }
 
-    /// @param key `update_config` or `rollback_config`
+    /// Converts the settings for rolling updates or rollbacks; empty if the section is absent.
+    ///
+    /// @param key the section's key, `update_config` or `rollback_config`
     static Optional<UpdateConfig> updateConfig(ProjectPart deploy, String key, Mode mode) {
         boolean isJob = mode instanceof Mode.ReplicatedJob || mode instanceof Mode.GlobalJob;
         if (isJob && deploy.has(key)) {
@@ -102,7 +108,7 @@ final class DeploySection {
                 platforms(service));
     }
 
-    /// Refuses those that are malformed.
+    /// Parses the placement constraints, and reports an error for each malformed constraint.
     static List<Constraint> constraints(ProjectPart placement) {
         List<Constraint> constraints = new ArrayList<>();
         for (String text : placement.texts("constraints")) {
@@ -117,7 +123,8 @@ final class DeploySection {
         return constraints;
     }
 
-    /// From a text such as `linux/arm64/v8`; the variant is ignored because nodes do not report it.
+    /// Parses the service's platform, such as `linux/arm64/v8`, for placement. The variant is ignored, because
+    /// nodes report no variant.
     private static List<Platform> platforms(ProjectPart service) {
         List<Platform> platforms = new ArrayList<>();
         service.text("platform").or(() -> service.text(StackPlan.PLATFORM_KEY)).ifPresent(text -> {

@@ -6,18 +6,20 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Additional DNS names of services, from `links` and `container_name`.
+/// Collects the additional DNS names of a stack's services, from `links` and `container_name`.
 ///
-/// In compose a link is only valid in the container that has it. In a swarm, all services on the network see the
-/// name.
+/// In Compose, a link resolves only in the container that declares the link. In a swarm, all services on the
+/// network resolve the name.
 final class DnsAliases {
-    /// The names, by service.
+    /// The additional DNS names of each service.
     private final Map<String, Set<String>> aliasesByService = new TreeMap<>();
 
-    /// The service that has each name.
+    /// The service that owns each DNS name, for detecting conflicts.
     private final Map<String, String> serviceByDnsName = new TreeMap<>();
 
-    /// @param services the services, by their names
+    /// Collects the aliases of all services, and warns about conflicting names and links to unknown services.
+    ///
+    /// @param services the services, by name
     static DnsAliases of(SequencedMap<String, ProjectPart> services) {
         var links = new DnsAliases();
         services.keySet().forEach(name -> links.serviceByDnsName.put(name, name));

@@ -15,11 +15,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/// The settings of a service that Docker's service specification lacks.
+/// Converts the compose settings that Docker's service spec lacks: dependencies, hooks, schedules and host
+/// options.
 final class Extensions {
     private Extensions() {}
 
-    /// @param isInStack whether the stack has a service or job with a name
+    /// Returns the dependencies, hooks, schedule and host options of a compose service.
+    ///
+    /// @param isInStack a predicate that tests whether the stack has a service or job of that name
     static ServiceExtensions plan(ProjectPart service, Project project, Predicate<String> isInStack) {
         Hooks hooks = new Hooks(hooks(service, "pre_start"), hooks(service, "post_start"), hooks(service, "pre_stop"));
         return new ServiceExtensions(

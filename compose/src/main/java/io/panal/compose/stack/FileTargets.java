@@ -7,11 +7,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/// The files in which a service finds its configs and secrets.
+/// Converts a compose service's `configs` and `secrets` to references with the path, owner and mode of each file
+/// in the container.
 final class FileTargets {
     private static final int DEFAULT_FILE_MODE = 0444;
 
-    /// The directory of secrets whose target is only a name.
+    /// The container directory for secrets whose target is a bare file name.
     private static final String SECRETS_DIRECTORY = "/run/secrets/";
 
     private FileTargets() {}
@@ -36,6 +37,8 @@ final class FileTargets {
                 .toList();
     }
 
+    /// Returns whether the project defines the referenced object. Marks the object as used, or else reports an
+    /// error.
     private static boolean isDefined(ProjectPart part, ProjectObjects defined) {
         return defined.resolveReference(source(part), part, "source").isPresent();
     }
@@ -44,13 +47,15 @@ final class FileTargets {
         return part.text("source").orElse("");
     }
 
-    /// As the stock client writes it: only the name for a file in `/`.
+    /// Returns a config's target as the docker client sends the target: the default path in `/` is shortened to
+    /// the bare name.
     private static String configTarget(ProjectPart part) {
         String target = part.text("target").orElse(source(part));
         return target.equals("/" + source(part)) ? source(part) : target;
     }
 
-    /// As the stock client writes it: only the name for a file in `/run/secrets`.
+    /// Returns a secret's target as the docker client sends the target: a path directly in `/run/secrets` is
+    /// shortened to the bare name.
     private static String secretTarget(ProjectPart part) {
         String target = part.text("target").orElse(source(part));
         String name = target.startsWith(SECRETS_DIRECTORY) ? target.substring(SECRETS_DIRECTORY.length()) : target;

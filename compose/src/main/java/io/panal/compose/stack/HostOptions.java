@@ -8,9 +8,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Options of `docker run` that Docker's services lack, such as devices.
+/// Converts the compose keys for `docker run` options that Docker's services lack, such as devices and privileged
+/// mode.
 final class HostOptions {
     private static final String GPU = "gpu";
+    /// The pattern of a Container Device Interface name, such as `nvidia.com/gpu=all`.
     private static final String CDI_DEVICE_NAME = "[^/=]+/[^/=]+=[^/=]+";
 
     private HostOptions() {}
@@ -27,6 +29,8 @@ final class HostOptions {
                 service.size("shm_size").orElse(0L));
     }
 
+    /// Returns the service's `pid` or `ipc` mode, or an empty string if unset. Reports an error for an unsupported
+    /// mode.
     private static String namespaceMode(ProjectPart service, String key, List<String> allowedModes) {
         String expected = String.join(" or ", allowedModes) + "; services cannot share it with each other";
         return service.read(

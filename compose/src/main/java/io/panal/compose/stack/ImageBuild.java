@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// An image that a deployment builds before it changes the stack.
+/// An image that a deployment builds before changing the stack.
 ///
-/// @param image its name with a tag, as the services have it
-/// @param context the absolute path of a directory, or the address of a repository or archive
-/// @param dockerfile its path, absolute or from the context
-/// @param inline the text that takes the place of that file
-/// @param parameters the parameters of `POST /build`, without those for the context
-/// @param place the key `build` in the file
+/// @param image the image's name with a tag, as in the service specs
+/// @param context the absolute path of a directory, or the URL of a repository or archive
+/// @param dockerfile the Dockerfile's path, absolute or relative to the context
+/// @param inline the text that replaces the Dockerfile
+/// @param parameters the query parameters of `POST /build`, except the parameters for the context
+/// @param place the position of the key `build` in the compose file
 public record ImageBuild(
         String image,
         String context,
@@ -24,12 +24,12 @@ public record ImageBuild(
         parameters = List.copyOf(parameters);
     }
 
-    /// Whether the daemon fetches the context itself.
+    /// Returns whether the build context is a URL that the daemon fetches, rather than a local directory.
     public boolean isRemote() {
         return !context.startsWith("/");
     }
 
-    /// The Dockerfile of a context on this host.
+    /// Returns the absolute path of the Dockerfile, for a build context on this host.
     public String dockerfilePath() {
         return dockerfile.startsWith("/") ? dockerfile : context + "/" + dockerfile;
     }

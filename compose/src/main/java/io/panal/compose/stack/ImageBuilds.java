@@ -10,9 +10,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// The key `build` of a service.
+/// Validates a compose service's `build` section, and converts the section to an [ImageBuild].
 final class ImageBuilds {
-    /// They change how fast an image is built or what is published about it, not what it contains.
+    /// The `build` keys that are ignored with a warning. These keys affect the build's speed or published
+    /// metadata, not the image's content.
     private static final List<String> IGNORED_KEYS = List.of("cache_from", "cache_to", "provenance", "sbom", "isolation");
 
     private static final List<String> UNSUPPORTED_KEYS =
@@ -22,13 +23,15 @@ final class ImageBuilds {
 
     private ImageBuilds() {}
 
-    /// The name of an image that the file does not name, as compose chooses it.
+    /// Returns the image name for a service without `image`, as in Compose: `stack-service` in lower case.
     static String defaultImageName(String stack, String service) {
         return (stack + "-" + service).toLowerCase(Locale.ROOT);
     }
 
-    /// Files for swarms name an image that a pipeline has built, and keep `build` for the pipeline. So a named
-    /// image is built only on request.
+    /// Returns the image build that a service needs before deployment; empty if nothing is built.
+    ///
+    /// A service with `image` is built only with `pull_policy: build`. Compose files for swarms name an image that
+    /// a CI pipeline has built, and keep `build` for the pipeline.
     static Optional<ImageBuild> plan(String image, ProjectPart service, ClientHost client) {
         if (!service.has("build")) {
             return Optional.empty();
@@ -98,7 +101,7 @@ final class ImageBuilds {
         return all;
     }
 
-    /// An argument without a value keeps the Dockerfile's default.
+    /// Returns the build arguments. Omits an argument without a value, so that the Dockerfile's default applies.
     private static Map<String, String> buildArguments(ProjectPart section) {
         Map<String, String> arguments = new TreeMap<>(section.stringMap("args"));
         arguments.keySet().removeIf(name -> !section.part("args").has(name));

@@ -8,8 +8,10 @@ import io.panal.compose.tree.Tree;
 import java.util.List;
 import java.util.Optional;
 
-/// Finds the keys of a project that are refused, ignored or unknown.
+/// Reports the keys of a compose project that a stack rejects, ignores or does not recognize, according to
+/// [Treatments].
 final class KeyChecks {
+    /// The unquoted values that request nothing, for keys without a declared default.
     private static final List<String> NO_OP_VALUES = List.of("false", "0");
 
     private final PlanDiagnostics findings;
@@ -22,8 +24,10 @@ final class KeyChecks {
         new KeyChecks(root.findings()).checkTree(root.mapping(), "", "");
     }
 
-    /// @param tablePath the path of the tree in the table
-    /// @param path the path of the tree in the file
+    /// Checks all keys of a subtree recursively.
+    ///
+    /// @param tablePath the subtree's path in the table of [Treatments]
+    /// @param path the subtree's path in the compose file
     private void checkTree(Tree tree, String tablePath, String path) {
         switch (tree) {
             case Scalar _ -> {}
@@ -66,6 +70,7 @@ final class KeyChecks {
         }
     }
 
+    /// Records an error for a rejected key and a warning for an ignored key.
     private void report(Treatment.Kind kind, Problem problem) {
         switch (kind) {
             case REFUSED -> findings.addError(problem);
@@ -80,7 +85,7 @@ final class KeyChecks {
                 : treatment.defaultValues().contains(scalar.text());
     }
 
-    /// Whether a value asks for something that a stack does not do anyway.
+    /// Returns whether a value requests something other than a stack's default behaviour.
     private static boolean hasNonDefaultValue(Tree value, Treatment treatment) {
         return switch (value) {
             case Scalar scalar -> !scalar.text().isEmpty() && !isDefaultValue(scalar, treatment);

@@ -15,13 +15,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Applies the managers' rules to a plan, so that errors have a line and appear before anything is created.
+/// Runs the managers' service validation on a stack plan, so that errors have a line number and appear before
+/// anything is created.
 final class ManagerRules {
     private static final String PLACEHOLDER_ID = "planned";
 
     private ManagerRules() {}
 
-    /// @param usesByVolume the mounts of the services before this one, by volume; gets those of this one too
+    /// Validates one service spec as a manager would, and reports the first error at the service's line.
+    ///
+    /// @param usesByVolume the mounts of the previously checked services, by volume; this service's mounts are
+    ///     added
     static void check(ServiceSpec spec, Map<String, List<VolumeUse>> usesByVolume, Project project) {
         String name = Stream.of("services", "jobs")
                 .flatMap(section -> project.root().partsByName(section).keySet().stream())
@@ -49,9 +53,10 @@ final class ManagerRules {
         return Optional.empty();
     }
 
-    /// The spec with ids for configs and secrets, because the rules need them and the plan has none.
+    /// Returns the spec with placeholder ids for configs and secrets, because validation requires ids and the plan
+    /// has none.
     ///
-    /// A conversion to JSON and back would delay a new process by a third of a second.
+    /// The spec is copied by hand, because a JSON round trip would delay a new process by a third of a second.
     private static ServiceSpec withPlaceholderIds(ServiceSpec spec) {
         TaskSpec task = spec.taskTemplate();
         var completed = new TaskSpec(

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// The networks of a stack, and the connections of its services.
+/// Plans the overlay networks that a stack creates, and the network attachments of the stack's services.
 final class Networks {
     private static final String OVERLAY = "overlay";
     private static final String NONE = "none";
@@ -46,7 +46,11 @@ final class Networks {
         return options;
     }
 
-    /// Many compose files have `bridge`, compose's default on one host. An overlay is the same for several hosts.
+    /// Returns the network's driver. Replaces `bridge` with `overlay` and warns, and reports any other driver as
+    /// an error.
+    ///
+    /// Many compose files specify `bridge`, Compose's default on one host. An overlay is the multi-host
+    /// equivalent.
     private static String driver(ProjectPart part) {
         String driver = part.text("driver").orElse(OVERLAY);
         return switch (driver) {
@@ -83,9 +87,10 @@ final class Networks {
                 new Ipam(ipam.text("driver").orElse(""), readValidatedOptions(ipam, "options", OptionKeys.IPAM_OF_SWARM), subnets));
     }
 
-    /// The networks of a service.
+    /// Returns a service's network attachments with DNS aliases, sorted by network, and marks the networks as
+    /// used.
     ///
-    /// @param extraAliases additional names of the service
+    /// @param extraAliases the additional DNS names of the service
     static List<NetworkTarget> planAttachments(ProjectPart part, Project project, String service, Set<String> extraAliases) {
         List<String> names = new ArrayList<>(extraAliases);
         names.add(service);
@@ -112,6 +117,9 @@ final class Networks {
                 : "services cannot share the network of another container: connect both to the same network, and use their names";
     }
 
+    /// Builds one network attachment.
+    ///
+    /// @param names the service's DNS names, with the service's own name last
     private static NetworkTarget target(String network, ProjectPart attachment, List<String> names) {
         List<String> aliases = new ArrayList<>(attachment.texts("aliases"));
         if (!NetworkSpec.PREDEFINED_DRIVERS.contains(network)) {

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/// Errors and warnings found while a stack is planned.
+/// Collects the errors and warnings for the user while a stack is planned.
 final class PlanDiagnostics {
     private static final Comparator<Problem> BY_SOURCE_POSITION = Comparator.comparing(
                     Problem::place, Comparator.comparing(Place::file))
@@ -15,12 +15,12 @@ final class PlanDiagnostics {
     private final List<Problem> problems = new ArrayList<>();
     private final List<Problem> warnings = new ArrayList<>();
 
-    /// Adds an error: the plan is refused.
+    /// Records an error, which causes the whole plan to be rejected.
     void addError(Problem problem) {
         problems.add(problem);
     }
 
-    /// Adds a warning.
+    /// Records a warning, which does not prevent the deployment.
     void addWarning(Problem remark) {
         warnings.add(remark);
     }

@@ -21,17 +21,17 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/// The services and jobs of a stack.
+/// Converts the services and scheduled jobs of a compose project to swarm service specs.
 final class PlannedServices {
     private final Project project;
 
-    /// Services and jobs by name.
+    /// The compose definitions of the services and scheduled jobs, by name.
     private final SequencedMap<String, ProjectPart> definitions;
 
     private final Set<String> jobs;
     private final DnsAliases aliases;
 
-    /// Services whose completion others wait for.
+    /// The services on which other services depend with `service_completed_successfully`.
     private final Set<String> awaitedToComplete;
 
     private PlannedServices(Project project) {
@@ -51,7 +51,8 @@ final class PlannedServices {
                 .collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
-    /// Jobs with a schedule. Manual jobs are not part of a stack, because deploying does not start them.
+    /// Returns the jobs that have a schedule. Manual jobs are skipped with a warning, because a deployment does
+    /// not start manual jobs.
     private static SequencedMap<String, ProjectPart> scheduledJobs(ProjectPart root) {
         SequencedMap<String, ProjectPart> scheduled = new LinkedHashMap<>();
         root.partsByName("jobs").forEach((name, part) -> {
@@ -71,6 +72,10 @@ final class PlannedServices {
         return scheduled;
     }
 
+    /// Returns the specs of all services and scheduled jobs, sorted by name.
+    ///
+    /// @param onPin a callback for each service that a bind mount ties to one node
+    /// @param onBuild a callback for each image to build
     static List<ServiceSpec> plan(Project project, Consumer<StackPlan.Pin> onPin, Consumer<ImageBuild> onBuild) {
         var services = new PlannedServices(project);
         SequencedMap<String, ServiceSpec> planned = new LinkedHashMap<>();

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/// Security options and capabilities of a service.
+/// Converts a compose service's `security_opt`, `cap_add` and `cap_drop` for the container spec.
 final class Privileges {
     private static final int SECCOMP_PROFILE_BYTES_MAX = 1 << 20;
     private static final String ALL_CAPABILITIES = "ALL";
@@ -39,7 +39,9 @@ final class Privileges {
                 privileges.noNewPrivileges);
     }
 
-    /// @param option name and value, separated by `=` or `:`
+    /// Parses one item of `security_opt`, and stores the setting or reports an error.
+    ///
+    /// @param option the name and value, separated by `=` or `:`
     private void applySecurityOption(String option) {
         String[] pair = option.split("[=:]", 2);
         String value = pair.length == 2 ? pair[1] : "true";
@@ -86,12 +88,12 @@ final class Privileges {
         return Optional.of(new SelinuxContext(true, "", "", "", ""));
     }
 
-    /// Added capabilities; `ALL` replaces all others.
+    /// Returns the normalized and sorted capabilities of `cap_add`. `ALL` replaces all other names.
     static List<String> addedCapabilities(ProjectPart service) {
         return capabilities(service, "cap_add");
     }
 
-    /// Dropped capabilities; a capability that is both added and dropped is added.
+    /// Returns the normalized capabilities of `cap_drop`. A capability that is also in `cap_add` is not dropped.
     static List<String> droppedCapabilities(ProjectPart service) {
         List<String> added = addedCapabilities(service);
         return capabilities(service, "cap_drop").stream()

@@ -3,9 +3,10 @@ package io.panal.compose.stack;
 import io.panal.compose.reading.FileSource;
 import java.util.Map;
 
-/// The input of a plan, with the definitions that services use.
+/// The context for planning one stack: the parsed compose project, and the top-level definitions that services
+/// refer to.
 ///
-/// @param name the name of the stack
+/// @param name the stack's name
 record Project(
         String name,
         ProjectPart root,
@@ -27,10 +28,10 @@ record Project(
                 sources);
     }
 
-    /// What a plan needs from the client's host.
+    /// The inputs that planning needs from the client's host.
     ///
-    /// @param files reads the files of configs, secrets and seccomp profiles
-    /// @param environment variables for configs and secrets
+    /// @param files the reader for the files of configs, secrets and seccomp profiles
+    /// @param environment the variables for configs and secrets
     record Sources(FileSource files, ClientHost client, Map<String, String> environment) {}
 
     FileSource files() {
@@ -41,12 +42,14 @@ record Project(
         return sources.client();
     }
 
-    /// Such as `shop_web`.
+    /// Returns a name with the stack's prefix, such as `shop_web`.
     String fullName(String service) {
         return name + "_" + service;
     }
 
-    /// Compose allows dots in the name of a service, and a swarm does not. The name with dots stays a DNS name.
+    /// Returns a service's name in the swarm: with the stack's prefix, and with dots replaced by hyphens.
+    ///
+    /// Compose allows dots in a service name, and a swarm does not. The dotted name remains a DNS alias.
     String serviceName(String service) {
         return fullName(service.replace('.', '-'));
     }
@@ -55,8 +58,11 @@ record Project(
         return networks.withStackLabel(labels);
     }
 
-    /// Makes the secret that a label names a part of the stack. Managers try the stack's prefix themselves, so the
-    /// label stays as the stock client sends it, unless the secret has another name.
+    /// Registers the secret that a label refers to as used by the stack, or as external if the file does not
+    /// define the secret.
+    ///
+    /// Managers try the stack's prefix on lookup, so the label keeps the value that the docker client would send,
+    /// unless the secret has a custom name.
     ///
     /// @return the label's value for the swarm
     String resolveSecretInLabel(String secret, ProjectPart labels, String label) {

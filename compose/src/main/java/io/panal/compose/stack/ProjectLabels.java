@@ -10,11 +10,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Runs the leader's parser on each map of labels in a project, so that its errors have a line.
+/// Validates each map of labels in a compose project with the leader's label parser, so that errors have a line
+/// number.
 final class ProjectLabels {
     private ProjectLabels() {}
 
-    /// Checks the top-level definitions. Call it after the services are planned.
+    /// Validates the labels of the top-level networks, secrets, configs and unmounted volumes. Must be called
+    /// after the services are planned.
     static void checkDefinitions(Project project) {
         ProjectPart root = project.root();
         List<String> mounted = project.volumes().keysToCreate();
@@ -36,7 +38,9 @@ final class ProjectLabels {
         root.partsByName("configs").values().forEach(config -> check(config, LabelPlace.CONFIG));
     }
 
-    /// @param labels the labels of the service, with those that other keys have added
+    /// Validates the service labels, container labels and build labels of one compose service.
+    ///
+    /// @param labels the service's labels, including the labels generated from other keys
     static void checkService(ProjectPart service, Map<String, String> labels) {
         reportErrors(service.part("deploy"), LabelErrors.of(labels, LabelPlace.SERVICE));
         reportErrors(
@@ -46,9 +50,10 @@ final class ProjectLabels {
         check(service.part("build"), LabelPlace.OTHER);
     }
 
-    /// The labels of a volume's mount.
+    /// Merges and validates the labels of a volume mount and of the volume's definition, and resolves the name of
+    /// the backup secret.
     ///
-    /// @param options the mount's `volume`
+    /// @param options the mount's `volume` section
     /// @param definition the volume's definition in the top-level `volumes`; empty for an anonymous or external
     ///     volume
     static Map<String, String> ofMount(ProjectPart options, Optional<ProjectPart> definition, Project project) {
@@ -71,7 +76,8 @@ final class ProjectLabels {
         reportErrors(owner, LabelErrors.of(owner.stringMap("labels"), place));
     }
 
-    /// Reports the errors of the labels that this part has written.
+    /// Reports the errors of the labels that `owner` declares, each at the label's line, and skips the other
+    /// errors.
     private static void reportErrors(ProjectPart owner, List<LabelError> errors) {
         ProjectPart labels = owner.part("labels");
         for (LabelError error : errors) {

@@ -9,14 +9,18 @@ import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// The networks, volumes, configs or secrets that a project defines, and which of them its services use.
+/// Holds a compose project's top-level definitions of one kind (networks, volumes, configs or secrets), and tracks
+/// which definitions the services use.
 final class ProjectObjects {
     private final String stack;
     private final String kind;
     private final SequencedMap<String, ProjectPart> definitions;
     private final TreeSet<String> used = new TreeSet<>();
+    /// The objects that are used without a definition, each with the position of the first use.
     private final Map<String, Place> undeclaredExternals = new TreeMap<>();
 
+    /// Reads the definitions below one top-level key of the project.
+    ///
     /// @param kind the top-level key, such as `networks`
     ProjectObjects(String stack, ProjectPart project, String kind) {
         this.stack = stack;
@@ -24,9 +28,10 @@ final class ProjectObjects {
         definitions = project.partsByName(kind);
     }
 
-    /// Finds a definition and marks it as used; the stack creates only those that are used.
+    /// Finds a definition and marks the definition as used; the stack creates only used objects. Reports an error
+    /// and returns empty for an undefined name.
     ///
-    /// @param key the key of `from` that names the definition
+    /// @param key the key of `from` that contains the reference
     Optional<ProjectPart> resolveReference(String name, ProjectPart from, String key) {
         Optional<ProjectPart> found = Optional.ofNullable(definitions.get(name));
         if (found.isEmpty()) {
@@ -36,34 +41,37 @@ final class ProjectObjects {
         return found;
     }
 
-    /// Notes an object that the file uses without a definition, so it must exist already.
+    /// Records an object that the file uses without a definition, and that must therefore already exist in the
+    /// swarm.
     void requireExisting(String fullName, Place place) {
         undeclaredExternals.putIfAbsent(fullName, place);
     }
 
-    /// The name in the swarm: from the file, or with the stack's name, such as `shop_data`.
+    /// Returns an object's name in the swarm: the explicit `name`, the bare key of an external object, or else the
+    /// key with the stack's prefix, such as `shop_data`.
     String fullName(String name) {
         return Optional.ofNullable(definitions.get(name))
                 .flatMap(part -> part.text("name").or(() -> isExternal(part) ? Optional.of(name) : Optional.empty()))
                 .orElse(stack + "_" + name);
     }
 
-    /// Whether a definition has this name in the swarm.
+    /// Returns whether any definition has this name in the swarm, ignoring case.
     boolean defines(String fullName) {
         return definitions.keySet().stream().anyMatch(name -> fullName(name).equalsIgnoreCase(fullName));
     }
 
-    /// Whether it exists already, created outside this stack.
+    /// Returns whether the definition has `external: true`, so that the object must already exist outside the
+    /// stack.
     static boolean isExternal(ProjectPart definition) {
         return definition.isTrue("external");
     }
 
-    /// The keys of the definitions that the stack creates.
+    /// Returns the keys of the used, non-external definitions, which the stack creates.
     List<String> keysToCreate() {
         return used.stream().filter(name -> !isExternal(definition(name))).toList();
     }
 
-    /// The used definitions that must exist already.
+    /// Returns the objects that the stack uses but does not create, and that must already exist in the swarm.
     List<ExternalObject> externalObjects(ExternalObject.Kind objectKind) {
         Map<String, Place> all = new TreeMap<>(undeclaredExternals);
         used.stream()
@@ -82,7 +90,7 @@ final class ProjectObjects {
         return part;
     }
 
-    /// The labels of a definition and of the stack.
+    /// Returns a definition's labels, plus the label with the stack's name.
     Map<String, String> labels(ProjectPart definition) {
         return withStackLabel(definition.stringMap("labels"));
     }

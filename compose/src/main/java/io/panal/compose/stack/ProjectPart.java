@@ -18,7 +18,7 @@ import java.util.SequencedMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/// A mapping in the project, with methods that convert its values and report invalid ones with their lines.
+/// A mapping in a compose project, with typed accessors that report invalid values with line numbers.
 ///
 /// A key without a value counts as missing.
 ///
@@ -31,22 +31,23 @@ record ProjectPart(Mapping mapping, String path, PlanDiagnostics findings) {
         return value(key).isPresent();
     }
 
+    /// Returns the source position of a key, or of this mapping if the key is missing.
     Place place(String key) {
         Mapping.Entry entry = mapping.entries().get(key);
         return entry == null ? mapping.place() : entry.place();
     }
 
-    /// Reports an error of the whole mapping.
+    /// Reports an error at the position of this mapping, which causes the plan to be rejected.
     void reportError(String reason) {
         findings.addError(new Problem(mapping.place(), path, reason));
     }
 
-    /// Reports an error of a key.
+    /// Reports an error at the line of `key`, which causes the plan to be rejected.
     void reportError(String key, String reason) {
         findings.addError(new Problem(place(key), pathOf(key), reason));
     }
 
-    /// Reports a warning about a key.
+    /// Reports a warning at the line of `key`.
     void warn(String key, String message) {
         findings.addWarning(new Problem(place(key), pathOf(key), message));
     }
@@ -55,7 +56,7 @@ record ProjectPart(Mapping mapping, String path, PlanDiagnostics findings) {
         return value(key).flatMap(tree -> requireScalar(tree, pathOf(key)).map(Scalar::text));
     }
 
-    /// The path as it was typed; empty if it was absolute.
+    /// Returns the relative path at `key` as the user wrote the path; empty if missing or absolute.
     Optional<String> relativePath(String key) {
         return value(key)
                 .flatMap(tree -> requireScalar(tree, pathOf(key)))
@@ -63,7 +64,7 @@ record ProjectPart(Mapping mapping, String path, PlanDiagnostics findings) {
                 .filter(path -> !path.isEmpty());
     }
 
-    /// Whether the key is true; a missing key is false.
+    /// Returns whether the boolean at `key` is true. A missing key counts as false.
     boolean isTrue(String key) {
         return flag(key).orElse(false);
     }
@@ -82,12 +83,12 @@ record ProjectPart(Mapping mapping, String path, PlanDiagnostics findings) {
                 text -> text.matches("-?[0-9]{1,18}") ? Optional.of(Long.parseLong(text)) : Optional.empty());
     }
 
-    /// A size in bytes.
+    /// Parses the size at `key`, such as `64m`, into bytes; empty if missing or invalid.
     Optional<Long> size(String key) {
         return read(key, "a size such as 64m", text -> Units.parseBytes(text).filter(bytes -> bytes >= 0));
     }
 
-    /// Permissions of a file.
+    /// Parses the octal file permissions at `key`; empty if missing or invalid.
     Optional<Integer> fileMode(String key) {
         return read(key, "an octal number such as 0440", ProjectPart::parseOctal);
     }
@@ -100,7 +101,7 @@ record ProjectPart(Mapping mapping, String path, PlanDiagnostics findings) {
         return read(key, "a time with a unit, such as 90s or 1m30s", Units::parseDuration);
     }
 
-    /// An amount of CPU in billionths of a core.
+    /// Parses the number of cores at `key` into billionths of a core; empty if missing or invalid.
     Optional<Long> nanoCpus(String key) {
         return read(
                 key,
@@ -110,8 +111,11 @@ record ProjectPart(Mapping mapping, String path, PlanDiagnostics findings) {
                         : Optional.empty());
     }
 
-    /// @param expected the expected value, for the error message
-    /// @param parser returns empty if the text is invalid
+    /// Parses the scalar at `key`, and reports an error if the scalar is invalid. Returns empty if missing or
+    /// invalid.
+    ///
+    /// @param expected a description of the valid values, for the error message
+    /// @param parser a parser that returns empty for invalid input
     <T> Optional<T> read(String key, String expected, Function<String, Optional<T>> parser) {
         return text(key).flatMap(text -> {
             Optional<T> found = parser.apply(text);
@@ -122,9 +126,9 @@ record ProjectPart(Mapping mapping, String path, PlanDiagnostics findings) {
         });
     }
 
-    /// One of several values.
+    /// Parses the scalar at `key` as an element of `values`, and reports an error for any other string.
     ///
-    /// @param spelling returns the word for a value in the file
+    /// @param spelling a function that returns a value's spelling in the compose file
     <E> Optional<E> choice(String key, List<E> values, Function<E, String> spelling) {
         String expected = values.stream().map(spelling).collect(Collectors.joining(" or "));
         return read(
@@ -143,7 +147,7 @@ record ProjectPart(Mapping mapping, String path, PlanDiagnostics findings) {
         return texts;
     }
 
-    /// A map of texts; null becomes an empty text.
+    /// Returns the mapping at `key` as a map of strings, in which null becomes an empty string.
     SequencedMap<String, String> stringMap(String key) {
         SequencedMap<String, String> pairs = new LinkedHashMap<>();
         values(key)
@@ -152,7 +156,7 @@ record ProjectPart(Mapping mapping, String path, PlanDiagnostics findings) {
         return pairs;
     }
 
-    /// `NAME=value` for each entry; only `NAME` if the value is null.
+    /// Returns the mapping at `key` as `NAME=value` strings; only `NAME` for a null value.
     List<String> assignments(String key) {
         List<String> assignments = new ArrayList<>();
         values(key)
@@ -161,14 +165,14 @@ record ProjectPart(Mapping mapping, String path, PlanDiagnostics findings) {
         return assignments;
     }
 
-    /// The mapping at a key; an empty one if the key is missing.
+    /// Returns the nested mapping at `key`; an empty mapping if the key is missing.
     ProjectPart part(String key) {
         return value(key)
                 .flatMap(tree -> requireMapping(tree, pathOf(key)))
                 .orElseGet(() -> new ProjectPart(new Mapping(place(key), new LinkedHashMap<>()), pathOf(key), findings));
     }
 
-    /// The mappings of a list.
+    /// Returns the mappings in the list at `key`; an empty list if the key is missing.
     List<ProjectPart> parts(String key) {
         List<ProjectPart> parts = new ArrayList<>();
         for (Tree item : items(key)) {
@@ -177,7 +181,7 @@ record ProjectPart(Mapping mapping, String path, PlanDiagnostics findings) {
         return parts;
     }
 
-    /// The mappings inside a key, by name; null becomes an empty mapping.
+    /// Returns the mappings nested below `key`, by name. A null value becomes an empty mapping.
     SequencedMap<String, ProjectPart> partsByName(String key) {
         SequencedMap<String, ProjectPart> named = new LinkedHashMap<>();
         values(key).forEach((name, tree) -> {

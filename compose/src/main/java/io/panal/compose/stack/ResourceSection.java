@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 
-/// Resource limits and reservations of a service, from `deploy.resources` or from older keys such as `mem_limit`.
+/// Converts a compose service's resource limits and reservations, from `deploy.resources` or from legacy keys such
+/// as `mem_limit`.
 final class ResourceSection {
     private static final long DEFAULT_CPU_PERIOD_MICROS = 100_000;
     private static final long NANO_CPUS_PER_CORE = 1_000_000_000;
@@ -47,7 +48,8 @@ final class ResourceSection {
         return new Limit(cpus, memory, Math.max(0, processes));
     }
 
-    /// `cpu_quota` microseconds of each `cpu_period`.
+    /// Converts `cpu_quota` microseconds per `cpu_period` to a CPU limit in billionths of a core; empty without a
+    /// positive quota.
     private Optional<Long> nanoCpusFromQuota() {
         long period = service.number("cpu_period").filter(micros -> micros > 0).orElse(DEFAULT_CPU_PERIOD_MICROS);
         return service.number("cpu_quota")
@@ -72,7 +74,8 @@ final class ResourceSection {
                 genericResources);
     }
 
-    /// Compose counts memory and swap together; a service counts swap alone.
+    /// Returns the swap limit: `memswap_limit` minus the memory limit, or -1 for unlimited swap. Compose counts
+    /// memory and swap together, whereas a service spec counts swap alone.
     private Optional<Long> swapBytes(long memory) {
         Optional<Long> together = service.read("memswap_limit", "a size such as 1g, or -1", Units::parseBytes);
         return together.filter(bytes -> bytes != 0).map(bytes -> {
@@ -85,7 +88,8 @@ final class ResourceSection {
         });
     }
 
-    /// The value of either of two keys that mean the same.
+    /// Reads a setting from a key below `deploy`, or else from the equivalent legacy key. Reports an error if both
+    /// keys are set and differ.
     private <T> Optional<T> readWithLegacyKey(
             ProjectPart section, String key, String legacyKey, BiFunction<ProjectPart, String, Optional<T>> reader) {
         Optional<T> value = reader.apply(section, key);

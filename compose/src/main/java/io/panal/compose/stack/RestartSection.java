@@ -5,13 +5,14 @@ import io.panal.core.model.TaskSpec.RestartPolicy.Condition;
 import java.util.List;
 import java.util.Optional;
 
-/// The restart policy of a service, from `deploy.restart_policy` or else from `restart`.
+/// Converts a compose service's restart policy, from `deploy.restart_policy` or else from `restart`.
 final class RestartSection {
     private RestartSection() {}
 
-    /// Empty for the swarm's default, which always restarts tasks.
+    /// Returns the service's restart policy; empty for the swarm's default, which always restarts tasks.
     ///
-    /// @param completes whether other services wait for its completion
+    /// @param completes whether other services wait for this service to complete, which makes an explicit
+    ///     always-restart policy an error
     static Optional<RestartPolicy> plan(ProjectPart service, boolean completes) {
         ProjectPart deploy = service.part("deploy");
         Optional<RestartPolicy> fromRestartKey = readRestartKey(service);

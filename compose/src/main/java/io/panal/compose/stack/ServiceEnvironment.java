@@ -5,14 +5,18 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The environment variables of a service.
+/// Converts a compose service's `environment` to the container spec's variables, escaping Go templates that a
+/// swarm cannot expand.
 final class ServiceEnvironment {
+    /// Matches a `{{` that does not start a swarm template on `.Service`, `.Node` or `.Task`.
     private static final Pattern FOREIGN_TEMPLATE_START = Pattern.compile("\\{\\{(?!-?\\s*(?:index\\s+)?\\.(?:Service|Node|Task)\\b)");
+    /// The regex replacement for a Go template that expands to a literal `{{`.
     private static final String ESCAPED_BRACES = Matcher.quoteReplacement("{{\"{{\"}}");
 
     private ServiceEnvironment() {}
 
-    /// Ordered by name. A swarm's template, such as `{{.Node.Hostname}}`, is sent as it is.
+    /// Returns the service's environment as sorted `NAME=value` strings. A swarm template, such as
+    /// `{{.Node.Hostname}}`, is left unchanged.
     static List<String> plan(ProjectPart service, Project project) {
         var template =
                 TaskTemplate.forValidation(project.withStackLabel(service.part("deploy").stringMap("labels")));
@@ -22,7 +26,8 @@ final class ServiceEnvironment {
                 .toList();
     }
 
-    /// A swarm would refuse a template for the container's own program, such as `{{json .}}`, but compose takes it.
+    /// Escapes the Go templates that are meant for the container's own program, such as `{{json .}}`, and warns.
+    /// Compose accepts such values, but a swarm would reject the template.
     private static String escapeForeignTemplates(String variable, ProjectPart service) {
         String escaped = FOREIGN_TEMPLATE_START.matcher(variable).replaceAll(ESCAPED_BRACES);
         if (!escaped.equals(variable)) {

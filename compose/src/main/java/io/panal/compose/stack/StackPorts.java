@@ -16,12 +16,12 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The ports that a service publishes.
+/// Converts a compose service's `ports` to published ports, and detects port conflicts within a stack.
 final class StackPorts {
     private static final Pattern RANGE = Pattern.compile("([0-9]{1,5})(?:-([0-9]{1,5}))?");
     private static final int PORT_MAX = 65_535;
 
-    /// Both ends are included.
+    /// A range of port numbers, including both ends.
     private record Range(int first, int last) {
         int length() {
             return last - first + 1;
@@ -40,7 +40,8 @@ final class StackPorts {
 
     private StackPorts() {}
 
-    /// Ordered by published port, as the stock client does.
+    /// Returns the service's published ports with ranges expanded, sorted by published port as in the docker
+    /// client.
     static List<PortConfig> plan(ProjectPart service) {
         List<PortConfig> ports = new ArrayList<>();
         service.parts("ports").forEach(part -> ports.addAll(expandPortRange(part)));
@@ -50,7 +51,7 @@ final class StackPorts {
                 .toList();
     }
 
-    /// Reports services that publish the same port on all nodes.
+    /// Reports an error for each service that publishes the same ingress port as an earlier service.
     ///
     /// @param planned the planned specs, by service name
     static void reportConflicts(SequencedMap<String, ServiceSpec> planned, ProjectPart services) {
@@ -75,6 +76,7 @@ final class StackPorts {
         });
     }
 
+    /// An ingress port, with the name of the publishing service.
     private record ServicePort(String service, PortConfig port) {}
 
     private static List<PortConfig> expandPortRange(ProjectPart part) {
@@ -95,6 +97,7 @@ final class StackPorts {
         return ports;
     }
 
+    /// Returns the port's name with `host_ip` appended, because [PortConfig] stores the bind address in the name.
     private static String nameWithAddress(ProjectPart part) {
         String name = part.text("name").orElse("");
         if (part.text("host_ip").orElse("").isEmpty()) {

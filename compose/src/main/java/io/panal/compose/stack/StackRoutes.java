@@ -17,16 +17,18 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The routes of a stack's services.
+/// Plans the labels for the HTTPS routes of a stack's services, and detects route conflicts.
 final class StackRoutes {
     private static final String PORTS_EXTENSION_KEY = "x-ports";
 
-    /// uncloud's form for a name with HTTPS (its documentation, "Publishing services").
+    /// Matches an `x-ports` entry of the form `NAME:PORT/https`. The syntax is from uncloud's documentation,
+    /// "Publishing services".
     private static final Pattern HTTPS_ENTRY = Pattern.compile("([^:/]*[A-Za-z][^:/]*:[0-9]+)(/https)?");
 
     private StackRoutes() {}
 
-    /// Completes the labels of a service's routes.
+    /// Updates a service's `labels` in place: resolves the secret names in route labels, and adds the routes from
+    /// `x-ports`.
     static void plan(ProjectPart service, Project project, Map<String, String> labels) {
         for (Setting<String> setting : Settings.SERVICE_SECRETS) {
             String label = setting.key();
@@ -39,7 +41,7 @@ final class StackRoutes {
     }
 
     private static void addRoutesFromExtension(ProjectPart service, Map<String, String> labels) {
-        // A key that begins with x- may be anybody's, such as an anchor for `ports`.
+        // An x- key may have an unrelated purpose, such as holding an anchor for `ports`.
         if (!(service.mapping().at(PORTS_EXTENSION_KEY).orElse(null) instanceof Sequence entries)) {
             return;
         }
@@ -62,7 +64,8 @@ final class StackRoutes {
         }
     }
 
-    /// Reports services that claim the same route.
+    /// Reports an error for each service that claims the same route as an earlier service. Routes from Traefik
+    /// labels are exempt.
     ///
     /// @param planned the planned specs, by service name
     static void reportConflicts(SequencedMap<String, ServiceSpec> planned, ProjectPart services) {

@@ -11,15 +11,16 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// Plans stacks.
+/// Converts a parsed compose project to a [StackPlan]. This class is the entry point of the stack planner.
 public final class Stacks {
     private Stacks() {}
 
-    /// Plans the objects that a swarm must create for a project.
+    /// Plans the objects that a swarm must create for a compose project, or returns all errors found.
     ///
-    /// @param project the result of [io.panal.compose.reading.Projects]; its name becomes the stack's
-    /// @param files reads the files of configs, secrets and seccomp profiles
-    /// @param environment variables for configs and secrets
+    /// @param project the result of [io.panal.compose.reading.Projects]; the project's name becomes the stack's
+    ///     name
+    /// @param files the reader for the files of configs, secrets and seccomp profiles
+    /// @param environment the variables for configs and secrets
     public static Planning plan(Mapping project, FileSource files, ClientHost client, Map<String, String> environment) {
         var findings = new PlanDiagnostics();
         var root = new ProjectPart(project, "", findings);

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The containers of a service's tasks.
+/// Converts a compose service to the container spec of the service's tasks.
 final class TaskContainers {
     private TaskContainers() {}
 
@@ -60,7 +60,8 @@ final class TaskContainers {
         return domain.isEmpty() || name.endsWith("." + domain) ? name : name + "." + domain;
     }
 
-    /// An empty entrypoint removes the image's; the Engine API expresses this as one empty string.
+    /// Returns the service's entrypoint. An explicitly empty entrypoint clears the image's entrypoint, which the
+    /// Engine API expresses as one empty string.
     private static List<String> entrypoint(ProjectPart service) {
         List<String> words = service.texts("entrypoint");
         return words.isEmpty() && service.has("entrypoint") ? List.of("") : words;
@@ -89,7 +90,7 @@ final class TaskContainers {
                 check.number("retries").orElse(0L).intValue()));
     }
 
-    /// Compose writes `name=address`; `/etc/hosts` has the address first.
+    /// Converts `extra_hosts` from Compose's `name=address` to the format of `/etc/hosts`, with the address first.
     private static List<String> extraHosts(ProjectPart service) {
         List<String> hosts = new ArrayList<>();
         for (String text : service.texts("extra_hosts")) {

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The mounts of a service.
+/// Converts a compose service's `volumes` and `tmpfs` to the mounts of the container spec.
 final class TaskMounts {
     private static final VolumeOptions NO_OPTIONS = new VolumeOptions(false, Map.of(), "", Optional.empty());
 
@@ -63,7 +63,8 @@ final class TaskMounts {
         });
     }
 
-    /// Without a name, each task gets a new volume; the stock client then writes no empty options.
+    /// Builds a volume mount. With an empty name, each task gets a new anonymous volume, and empty options are
+    /// omitted as in the docker client.
     private static Mount toVolumeMount(ProjectPart part, String name, VolumeOptions options) {
         return new Mount(
                 "volume",

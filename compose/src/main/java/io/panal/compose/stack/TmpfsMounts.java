@@ -7,12 +7,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Tmpfs mounts: from `volumes`, and from `tmpfs` with texts such as `/run:size=64m,mode=1777`.
+/// Converts a compose service's tmpfs mounts, from `volumes` and from `tmpfs` strings such as
+/// `/run:size=64m,mode=1777`.
 final class TmpfsMounts {
     private static final TmpfsOptions NO_OPTIONS = new TmpfsOptions(0, 0, List.of());
 
     private TmpfsMounts() {}
 
+    /// Converts an item of `volumes` with `type: tmpfs` to a mount.
     static Mount ofVolume(ProjectPart part) {
         ProjectPart tmpfs = part.part("tmpfs");
         var options = new TmpfsOptions(
@@ -20,7 +22,7 @@ final class TmpfsMounts {
         return mount(part.text("target").orElse(""), part.isTrue("read_only"), options);
     }
 
-    /// The mounts of the key `tmpfs`.
+    /// Returns a mount for each string in the service's `tmpfs` key.
     static List<Mount> plan(ProjectPart service) {
         return service.texts("tmpfs").stream().map(text -> parseMount(text, service)).toList();
     }

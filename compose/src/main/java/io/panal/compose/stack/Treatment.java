@@ -2,20 +2,21 @@ package io.panal.compose.stack;
 
 import java.util.List;
 
-/// What a stack does with one key of the compose specification.
+/// States whether a stack honours, ignores or rejects one key of the Compose specification.
 ///
 /// @param path the path of the key, such as `services.*.ports.target`; `*` stands for any name
-/// @param explanation what the key does; or why a stack does not use it, and what to write instead
-/// @param defaultValues values that change nothing, so they cause neither a warning nor an error
+/// @param explanation the key's effect; or the reason why a stack does not use the key, and the alternative
+/// @param defaultValues the values that change nothing, and therefore cause neither a warning nor an error
 public record Treatment(String path, Kind kind, String explanation, List<String> defaultValues) {
+    /// The level of support that a stack has for a compose key.
     public enum Kind {
-        /// The plan contains it, or is refused because of its value.
+        /// A supported key, which takes effect in the plan unless the specific value is rejected.
         HONOURED,
-        /// A stack always does what the key asks for.
+        /// A redundant key, whose requested behaviour a stack always provides.
         NOT_NEEDED,
-        /// It has no effect on a swarm and leaving it out is harmless: the user gets a warning.
+        /// A key that has no effect in a swarm and is harmless to drop. The user gets a warning.
         IGNORED,
-        /// The service would not work as its author expects without it: the plan is refused.
+        /// An unsupported key without which the service would not work as intended. The plan is rejected.
         REFUSED
     }
 

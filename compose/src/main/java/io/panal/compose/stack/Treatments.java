@@ -9,11 +9,12 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// What a stack does with each key of the compose specification.
+/// The support table of all Compose keys: whether a stack honours, ignores or rejects each key.
 ///
-/// Source of the names: compose-spec's schema of 2026, with `jobs` as its draft has them.
+/// Source of the names: compose-spec's schema of 2026, with `jobs` from the specification's draft.
 public final class Treatments {
-    /// Keys, kind, words. Keys after a colon are inside the key before it. The usual values follow `but`.
+    /// The table rows for the keys outside `services`. Each row has three cells: keys, kind and explanation. Keys
+    /// after a colon are nested in the key before the colon. The default values follow `but`.
     private static final String TOP_LEVEL_ROWS = """
             version | not needed | all files use the current specification
             name | honoured | name of the stack, unless the command gives another
@@ -38,7 +39,7 @@ public final class Treatments {
             secrets.*: environment file | honoured | content of the secret
             """;
 
-    /// In the table, stands for all keys of a section that it does not list.
+    /// The wildcard name in the table that matches all unlisted keys of a section.
     private static final String OTHERS = "others";
 
     private static final String JOB_PREFIX = "jobs.*.";
@@ -48,24 +49,26 @@ public final class Treatments {
 
     private Treatments() {}
 
-    /// Top-level keys first, then those of services. Jobs have the keys of services and a few of their own.
+    /// Returns the treatment of every key: the top-level keys first, then the keys of services. Jobs share the
+    /// keys of services, and add a few keys.
     public static List<Treatment> all() {
         return ALL;
     }
 
-    /// How a stack treats the key at a path.
+    /// Returns the treatment of the key at a table path; empty if the table has no matching row.
     static Optional<Treatment> of(String path) {
         String others = path.substring(0, path.lastIndexOf('.') + 1) + OTHERS;
         return Optional.ofNullable(BY_PATH.get(path)).or(() -> Optional.ofNullable(BY_PATH.get(others)));
     }
 
-    /// Whether the table has keys below the one at a path.
+    /// Returns whether the table has keys below the path.
     static boolean hasNestedKeys(String path) {
         String next = BY_PATH.higherKey(path + ".");
         return next != null && next.startsWith(path + ".");
     }
 
-    /// The path of a key below another, with `*` where the user chooses names.
+    /// Returns the table path of a nested key, with `*` for a user-chosen name. A key that jobs share with
+    /// services maps to the service's row.
     static String childPath(String parentPath, String name) {
         String prefix = parentPath.isEmpty() ? "" : parentPath + ".";
         if (hasNestedKeys(prefix + "*")) {

@@ -1,8 +1,8 @@
-/// Plans the services, networks, configs and secrets that a swarm must create for a project. Start at
+/// Plans the services, networks, configs and secrets that a swarm must create for a compose project. Start at
 /// [Stacks#plan].
 ///
-/// **Invariant:** a key is in the plan, or the user gets a message with its line. No IO:
-/// [io.panal.compose.reading.FileSource] reads files.
+/// **Invariant:** each key is either reflected in the plan, or reported to the user with a line number. No IO:
+/// files are read through [io.panal.compose.reading.FileSource].
 @NullMarked
 package io.panal.compose.stack;
 

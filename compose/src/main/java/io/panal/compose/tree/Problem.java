@@ -1,9 +1,9 @@
 package io.panal.compose.tree;
 
-/// An error or warning about a position in a file, for the user.
+/// An error or warning for the user about a position in a compose file.
 ///
 /// @param path the path of the value, such as `services.web.ports[0]`; empty for the whole file
-/// @param message what is wrong, and what to write instead if that is known
+/// @param message the description of the mistake, with the remedy if known
 public record Problem(Place place, String path, String message) {
     @Override
     public String toString() {

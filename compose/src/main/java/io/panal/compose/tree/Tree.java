@@ -1,7 +1,7 @@
 package io.panal.compose.tree;
 
-/// A value in a file, including everything inside it.
+/// A node of a parsed YAML file, with all descendants: a mapping, a sequence or a scalar.
 public sealed interface Tree permits Mapping, Sequence, Scalar {
-    /// The position where the value begins.
+    /// Returns the position in the file at which this value begins.
     Place place();
 }

@@ -1,7 +1,7 @@
-/// The content of a compose file as a tree whose values know their positions, so that errors can name a line.
+/// Represents a compose file as a tree in which each value has a source position, so that errors can name a line.
 /// Start at [Tree].
 ///
-/// **Invariant:** values are immutable, and texts stay exactly as they were typed.
+/// **Invariant:** values are immutable, and scalars keep the exact text from the file.
 @NullMarked
 package io.panal.compose.tree;
 

@@ -14,11 +14,11 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// A file in `resources/reading`. It begins with a description and optionally a line `$ ARGUMENTS`; then each
-/// section begins with `== NAME`.
+/// A golden test case for the compose parser, loaded from a file in `resources/reading`. The file begins with a
+/// description and optionally a line `$ ARGUMENTS`; then each section begins with `== NAME`.
 ///
 /// The sections `read`, `remarks` and `refused` contain the expected result. All other sections are files below
-/// `/project`. A case without these sections uses the file of the same name in the folder `cases`.
+/// `/project`. A case without file sections uses the file of the same name in the folder `cases`.
 record Case(
         String name,
         List<String> arguments,
@@ -55,7 +55,7 @@ record Case(
         }
     }
 
-    /// The reader's result, in the same sections.
+    /// Runs the compose parser on this case, and returns the actual result in the same sections as `expected`.
     Map<String, String> outcome() {
         return switch (Projects.read(request(), (path, _) -> read(path))) {
             case ReadResult.Read(var project, var _, List<Problem> remarks) ->

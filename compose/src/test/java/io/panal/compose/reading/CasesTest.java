@@ -8,8 +8,8 @@ import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Compares the result of each case with the expected one. If it differs from that of Docker's programs, the
-/// case's description says why.
+/// Compares the compose parser's result for each golden [Case] with the expected result. Where the result differs
+/// from Docker's programs, the case's description explains why.
 class CasesTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("io.panal.compose.reading.Case#all")
@@ -17,7 +17,7 @@ class CasesTest {
         assertThat(testCase.outcome()).isEqualTo(testCase.expected());
     }
 
-    /// A saved result gives the same project when it is read again.
+    /// Verifies that parsing a serialized result yields the same project again.
     @ParameterizedTest(name = "{0}")
     @MethodSource("io.panal.compose.reading.Case#all")
     void parsingIsIdempotent(Case testCase) {

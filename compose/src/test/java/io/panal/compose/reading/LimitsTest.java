@@ -14,7 +14,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// No file can use unlimited time or memory, but large normal files are read.
+/// Tests that no compose file can consume unbounded time or memory, and that large ordinary files are still
+/// parsed.
 @Timeout(20)
 class LimitsTest {
     @Test
@@ -88,7 +89,7 @@ class LimitsTest {
         assertThat(problems(text)).contains("there are more than 250,000 values, including extended services");
     }
 
-    /// There are 2^40 paths to the last file.
+    /// Verifies the cache of included files, with 2^40 include paths to the last file.
     @Test
     void aFileThatIsIncludedByManyWaysIsReadOnce() {
         Map<String, String> files = IntStream.range(0, 40)

@@ -7,7 +7,9 @@ import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// `SET` is `val`, `EMPTY` is empty, and `NO` is not set.
+/// Verifies variable interpolation in compose files.
+///
+/// In all cases, the variable `SET` is `val`, `EMPTY` is empty, and `NO` is not set.
 class VariablesTest {
     private static final Map<String, String> VARIABLES = Map.of("SET", "val", "EMPTY", "");
 

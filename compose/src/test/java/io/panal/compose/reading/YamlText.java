@@ -25,7 +25,7 @@ import org.snakeyaml.engine.v2.events.SequenceStartEvent;
 import org.snakeyaml.engine.v2.events.StreamEndEvent;
 import org.snakeyaml.engine.v2.events.StreamStartEvent;
 
-/// Writes a project as a compose file with the same meaning.
+/// Serializes a parsed compose project as the YAML text of an equivalent compose file.
 final class YamlText {
     private static final DumpSettings SETTINGS = DumpSettings.builder()
             .setIndentWithIndicator(true)
@@ -38,7 +38,9 @@ final class YamlText {
 
     private YamlText() {}
 
-    /// Writes each dollar sign as two, because a single one would begin a variable.
+    /// Returns the project as YAML text.
+    ///
+    /// Each dollar sign is doubled, because a single dollar sign would begin a variable.
     static String of(Mapping project) {
         YamlText text = new YamlText();
         text.events.add(new StreamStartEvent());
@@ -85,7 +87,8 @@ final class YamlText {
         return scalar.text().contains("\n") ? ScalarStyle.LITERAL : ScalarStyle.DOUBLE_QUOTED;
     }
 
-    /// Whether every version of YAML reads a text without quotes as a text.
+    /// Returns whether every YAML version parses the unquoted text as a string, rather than as a number, a boolean
+    /// or null.
     private static boolean isSafeUnquoted(String text) {
         if (text.isEmpty() || text.contains("\n") || !(Character.isLetter(text.charAt(0)) || text.charAt(0) == '/')) {
             return false;

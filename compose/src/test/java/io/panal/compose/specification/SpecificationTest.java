@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
+/// Verifies the table of compose keys in [Specification]: lookup by path, and default values.
 class SpecificationTest {
     @Test
     void everyKeyIsFoundByItsPath() {
@@ -21,7 +22,8 @@ class SpecificationTest {
                 .doesNotContainKeys("jobs.*.scale", "services.*.triggers");
     }
 
-    /// Default values are added after files are merged, and only single values can be added then.
+    /// Verifies that only keys with a scalar value have a default. Defaults are added after the files are merged,
+    /// and only scalars can be added then.
     @Test
     void onlyScalarKeysHaveDefaults() {
         assertThat(Specification.keys().values())

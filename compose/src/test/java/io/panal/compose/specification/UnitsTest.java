@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Sizes and durations are read like in compose. If the second column is empty, the value is invalid.
+/// Verifies that sizes and durations are parsed as in Docker Compose. An empty second column in a case means that
+/// the value is invalid.
 class UnitsTest {
     @ParameterizedTest(name = "{0} is {1} bytes")
     @CsvSource(delimiter = '|', textBlock = """

@@ -18,9 +18,13 @@ import java.util.TreeMap;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// What becomes of a bind mount, on a client that is the manager `m` and on one that is no node.
+/// Verifies how the stack planner translates a bind mount, both on a client that runs on the manager `m` and on a
+/// client outside the swarm.
 class BindMountsTest {
-    /// The name of a path says what is there.
+    /// A fake client host that derives each file from the path's name: `new` is missing, `key` has mode 0600, and
+    /// `large` has 600,000 bytes.
+    ///
+    /// @param isNode whether the client runs on the manager `m`
     private record FakeClientHost(boolean isNode) implements ClientHost {
         @Override
         public boolean exists(String path) {
@@ -48,6 +52,8 @@ class BindMountsTest {
         }
     }
 
+    /// Plans a stack whose first service mounts `volume`, and returns the remarks and that service's JSON, or
+    /// "refused" and the problems.
     private static String planWithVolume(boolean isNode, String volume, String extraKeys) {
         String yaml = "services: {a: {image: x, volumes: [%s], %s}, b: {image: x, volumes: ['%s:/b']}}"
                 .formatted(volume, extraKeys, volume.contains("shared") ? "./shared/in" : "/run/b");

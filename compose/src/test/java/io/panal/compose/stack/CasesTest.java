@@ -18,15 +18,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
 
-/// Compares plans with recorded requests of `docker stack deploy` 28.2.
+/// Verifies stack plans against recorded requests of `docker stack deploy` 28.2.
 ///
-/// Each case is a compose file. In `wanted`, `docker` has the objects that Docker creates, or its error message.
-/// If Panal does something else, `plan` has its objects or `problems` the places of its errors, and `why` the
-/// reason.
+/// Each case is a compose file, with a JSON file in the directory `wanted`. The field `docker` has the objects
+/// that Docker creates, or Docker's error message. If Panal differs, `plan` has Panal's objects or `problems` the
+/// locations of Panal's errors, and `why` has the reason.
 class CasesTest {
     private static final Path CASES = Path.of("src", "test", "resources", "cases");
 
-    /// Cases with several files.
+    /// The compose files of each case that merges several files, by case name.
     private static final Map<String, String[]> MULTI_FILE_CASES = Map.of(
             "file-one", new String[] {"file-one.yml", "file-two.yml"},
             "reset-first", new String[] {"reset-first.yml", "reset-second.yml"});
@@ -78,7 +78,7 @@ class CasesTest {
                 .toList();
     }
 
-    /// Every difference has a reason, and nothing else has one.
+    /// Verifies that a case states a reason in `why` if and only if Panal's result differs from Docker's.
     @ParameterizedTest(name = "{0}")
     @MethodSource("cases")
     void eachDifferenceFromDockerHasAReason(String name) throws IOException {

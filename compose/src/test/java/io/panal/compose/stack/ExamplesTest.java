@@ -10,11 +10,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// The example stacks in `examples/stacks`.
+/// Verifies that the example stacks in `examples/stacks` are planned without errors or remarks.
 class ExamplesTest {
     private static final Path STACKS = Path.of("..", "examples", "stacks");
 
-    /// The variables that the files need.
+    /// The environment variables that the example compose files require.
     private static final Map<String, String> ENVIRONMENT = Map.of(
             "GRAFANA_PASSWORD", "a",
             "DATABASE_PASSWORD", "b",

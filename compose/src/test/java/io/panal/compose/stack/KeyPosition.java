@@ -13,12 +13,14 @@ import org.snakeyaml.engine.v2.nodes.NodeTuple;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
 
-/// Lines of keys in a file in which each key has its own line.
+/// The position of a key in a YAML file that has each key on a separate line.
 ///
-/// @param number from 1
-/// @param column from 0
+/// @param number the line number, from 1
+/// @param column the column, from 0
 record KeyPosition(int number, int column) {
-    /// All lines with the key at a path of the table.
+    /// Returns the position of every occurrence of a compose key in the YAML text.
+    ///
+    /// @param path the key's path, as written in the table of [Treatments]
     static Stream<KeyPosition> findAll(String text, String path) {
         List<KeyPosition> found = new ArrayList<>();
         new Compose(LoadSettings.builder().build())
@@ -43,7 +45,7 @@ record KeyPosition(int number, int column) {
         }
     }
 
-    /// The text without the key and its value.
+    /// Returns the YAML text without the key at this position and without the key's value.
     String removeFrom(String text) {
         List<String> lines = new ArrayList<>(Arrays.asList(text.split("\n", -1)));
         int end = number;

@@ -12,14 +12,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Plans stacks from a folder, which has the path `/project` in plans.
+/// A test fixture that plans stacks from the compose files in a directory. The directory appears as `/project` in
+/// the plans.
 ///
-/// @param changed texts that replace those of files, by name
+/// @param changed the texts that override the content of files, by file name
 record ProjectFolder(Path path, Map<String, String> changed, Map<String, String> environment)
         implements FileSource, ClientHost {
     private static final String PROJECT_PATH = "/project";
 
-    /// The file gives the name of the stack.
+    /// Plans the stack of one compose file, and takes the stack's name from the file.
     Planning plan(String file) {
         return plan(
                 new Request(PROJECT_PATH, List.of(file), List.of(), List.of(), Optional.empty(), new TreeMap<>(environment)));

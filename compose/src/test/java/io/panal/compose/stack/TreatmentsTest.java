@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// The planner treats each key as the table says. Two files contain all keys.
+/// Verifies that the planner honours, ignores or rejects each compose key as [Treatments] specifies. Two compose
+/// files together contain all keys.
 class TreatmentsTest {
     private static final Path FOLDER = Path.of("src", "test", "resources", "keys");
     private static final String ACCEPTED_KEYS_FILE = "every-key.yaml";
@@ -31,7 +32,8 @@ class TreatmentsTest {
                 .isEmpty();
     }
 
-    /// The keys inside a refused or ignored key share its treatment.
+    /// Returns whether [Treatments] covers a compose key. A key nested in a rejected or ignored key inherits the
+    /// parent's treatment.
     private static boolean hasTreatment(String key) {
         String path = "";
         for (String name : key.split("\\.", -1)) {
@@ -133,7 +135,8 @@ class TreatmentsTest {
                 : describe(planning);
     }
 
-    /// The whole plan except lines of the file.
+    /// Returns the whole plan as a string for comparisons, without line numbers of the compose file, or the
+    /// problems if the file was rejected.
     private static String describe(Planning planning) {
         return switch (planning) {
             case Planning.Refused refused -> "refused: " + refused.problems();

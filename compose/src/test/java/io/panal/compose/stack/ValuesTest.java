@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Values of honoured keys in the plan, and errors for invalid ones.
+/// Verifies how the values of honoured compose keys appear in the stack plan, and that invalid values cause
+/// errors.
 class ValuesTest {
     private static final Path NOWHERE = Path.of("nowhere");
 

@@ -27,30 +27,33 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Runs an actor on its own thread.
+/// Runs an actor on a dedicated thread: delivers the events from a mailbox one at a time, and executes the
+/// returned effects.
 ///
-/// An exception in the actor means a broken invariant, and the node stops: a replica with a wrong state is worse
-/// than one that restarts.
+/// An exception in the actor means a broken invariant, and stops the node: a replica with a wrong state is worse
+/// than a restart.
 ///
-/// The mailbox has two limits. Clients and other nodes can send any amount, so their events go through [#offer],
-/// which makes them wait. The node's own events go through [#post], which never waits, so that actors can tell
-/// themselves and each other; their number follows from the node's own work. If they reach their limit all the
-/// same, the actor hangs, and the node stops: a restart rebuilds what they said, whereas a dropped event would
-/// stay lost.
+/// The mailbox has two limits. Clients and other nodes can send any amount, so external events use [#offer], which
+/// applies backpressure. The node's own events use [#post], which never blocks, so that an actor can send to any
+/// mailbox, including the actor's own. The node's own work bounds the number of internal events. If internal
+/// events still fill the mailbox, the actor is stuck and the node stops: a restart rebuilds the information in the
+/// events, whereas a dropped event would stay lost.
 ///
-/// @param <E> events for the actor
-/// @param <F> effects that the actor returns
+/// @param <E> the type of the actor's events
+/// @param <F> the type of the effects that the actor returns
 public final class ActorLoop<E, F> implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ActorLoop.class.getName());
+    /// The longest wait for an event, after which the actor gets a wake-up event anyway.
     private static final Duration IDLE_TIMEOUT = Duration.ofHours(1);
-    /// An event that takes longer, with its time in the mailbox, is a problem of the node.
+    /// The time for one event, including the wait in the mailbox, above which the node reports a health problem.
     private static final Duration SLOW_EVENT_THRESHOLD = Duration.ofSeconds(3);
 
-    /// The smallest daemon has 128 MB.
+    /// Limits the memory of the queued events from clients and other nodes. The smallest daemon has 128 MB.
     static final int OFFERED_BYTES_MAX = 8 << 20;
-    /// What the smallest offered event counts for.
+    /// The minimum size that an offered event is charged against [#OFFERED_BYTES_MAX].
     static final int EVENT_BYTES_MIN = 256;
 
+    /// The mailbox's capacity. An overflow stops the node.
     static final int EVENTS_MAX = 200_000;
 
     private final String name;
@@ -60,33 +63,39 @@ public final class ActorLoop<E, F> implements AutoCloseable {
     private final Consumer<String> onFatalError;
     private final HostClock clock;
     private final BlockingQueue<QueuedEvent<E>> mailbox = new LinkedBlockingQueue<>(EVENTS_MAX);
-    /// Bytes that offered events may still take; fair, so that a sender of much cannot keep the others out.
+    /// The remaining byte budget for offered events. The semaphore is fair, so that a heavy sender cannot starve
+    /// other senders.
     private final Semaphore availableBytes = new Semaphore(OFFERED_BYTES_MAX, true);
     private final AtomicBoolean hasEnded = new AtomicBoolean();
     private final Thread thread;
-    /// From an event's arrival until the thread takes one, because it may also stand still between two.
+    /// The stall monitor's entry for the time from an event's arrival until the thread dequeues an event. The
+    /// thread may also stall between two events.
     private final AtomicReference<Optional<StallMonitor.TrackedOperation>> dequeueWatch = new AtomicReference<>(Optional.empty());
 
     private final AtomicLong finishedEvents = new AtomicLong();
     private volatile boolean isWaiting;
     private Optional<Histogram> cpuTimes = Optional.empty();
 
-    /// @param bytes its share of the room for offered events
+    /// An event in the mailbox, with a stopwatch for the time in the queue.
+    ///
+    /// @param bytes the size charged to the budget for offered events; 0 for an internal event
     private record QueuedEvent<E>(E event, int bytes, Stopwatch waiting) {
         QueuedEvent(E event, int bytes) {
             this(event, bytes, Stopwatch.start());
         }
     }
 
-    /// Events that the clock causes.
+    /// The factories for the events that the loop generates from the clock.
     ///
-    /// @param woken creates the event for [Actor#wakeAt]
-    /// @param clockJumped creates the event for a host's clock that was changed by the given duration
+    /// @param woken the factory for the wake-up event at [Actor#wakeAt]
+    /// @param clockJumped the factory for the event after the host's clock has jumped by a duration
     public record ClockEvents<E>(Supplier<E> woken, Function<Duration, E> clockJumped) {}
 
-    /// @param name name of the thread
-    /// @param effectExecutor carries out one effect; must not block
-    /// @param onFatalError receives the reason why the actor cannot continue
+    /// Creates an unstarted loop for an actor that uses the host's wall clock.
+    ///
+    /// @param name the thread's name
+    /// @param effectExecutor a callback that executes one effect, and must not block
+    /// @param onFatalError a callback that receives the reason why the actor cannot continue
     public ActorLoop(
             String name,
             Actor<E, F> actor,
@@ -96,8 +105,8 @@ public final class ActorLoop<E, F> implements AutoCloseable {
         this(name, actor, timekeeping, new HostClock(), effectExecutor, onFatalError);
     }
 
-    /// For an actor that only measures delays: its time is the time since its start, which changes of the host's
-    /// clock do not affect.
+    /// Creates an unstarted loop for an actor that only measures delays. The actor's time is the monotonic time
+    /// since the start, which changes of the host's clock do not affect.
     public ActorLoop(
             String name, Actor<E, F> actor, Supplier<E> wakeUpEvent, Consumer<F> effectExecutor, Consumer<String> onFatalError) {
         this(name, actor, new ClockEvents<>(wakeUpEvent, _ -> wakeUpEvent.get()), HostClock.steady(), effectExecutor, onFatalError);
@@ -119,27 +128,30 @@ public final class ActorLoop<E, F> implements AutoCloseable {
         this.thread = Thread.ofPlatform().name(name).daemon().unstarted(this::run);
     }
 
-    /// Records the thread's CPU time for each event, including its effects. Call it before [#start].
+    /// Records the thread's CPU time for each event, including the effects, in a histogram. Must be called before
+    /// [#start].
     public ActorLoop<E, F> recordCpuTimesIn(Histogram histogram) {
         cpuTimes = Optional.of(histogram);
         return this;
     }
 
+    /// Starts the actor's thread, and returns this loop.
     public ActorLoop<E, F> start() {
         thread.start();
         return this;
     }
 
-    /// Adds an event of this node itself to the mailbox; never blocks.
+    /// Enqueues an event that originates in this node, without blocking. A full mailbox is a fatal error; after
+    /// [#close] the event is dropped.
     public void post(E event) {
         enqueue(new QueuedEvent<>(event, 0));
     }
 
-    /// Adds an event of a client or another node to the mailbox; waits while too many of these are in it. The
-    /// caller must be no actor, and must hold no lock that an actor needs.
+    /// Enqueues an event from a client or another node, and blocks while the budget for such events is exhausted.
+    /// The caller must not be an actor, and must hold no lock that an actor needs.
     ///
-    /// @param bytes what the event takes in memory; 0 if it is unknown
-    /// @return false if there was no room in time; the actor then never gets the event
+    /// @param bytes the event's size in memory; 0 if unknown
+    /// @return false on timeout or if the loop has ended; the event is then never delivered
     public boolean offer(E event, int bytes, Duration timeout) throws InterruptedException {
         int counted = Math.clamp(bytes, EVENT_BYTES_MIN, OFFERED_BYTES_MAX);
         if (hasEnded.get() || !availableBytes.tryAcquire(counted, timeout.toNanos(), TimeUnit.NANOSECONDS)) {
@@ -149,16 +161,17 @@ public final class ActorLoop<E, F> implements AutoCloseable {
         return true;
     }
 
-    /// Returns the number of the event that the actor has to finish next; empty if it is idle.
+    /// Returns the sequence number of the event that the actor must finish next; empty if the actor is idle.
     public OptionalLong unfinishedEvent() {
         return isWaiting && mailbox.isEmpty() ? OptionalLong.empty() : OptionalLong.of(finishedEvents.get());
     }
 
-    /// Returns whether offered events wait for room, or take more than half of it.
+    /// Returns whether senders are blocked in [#offer], or offered events use more than half of the byte budget.
     public boolean isCongested() {
         return availableBytes.hasQueuedThreads() || availableBytes.availablePermits() < OFFERED_BYTES_MAX / 2;
     }
 
+    /// Returns the current stack of the actor's thread, for diagnosing a stuck actor.
     public List<StackTraceElement> stackTrace() {
         return List.of(thread.getStackTrace());
     }
@@ -176,7 +189,7 @@ public final class ActorLoop<E, F> implements AutoCloseable {
             }
         }
         if (!hasEnded.get() && !mailbox.offer(queued) && hasEnded.compareAndSet(false, true)) {
-            // The actor must not go on with a gap in its events.
+            // The actor must not continue after a lost event.
             thread.interrupt();
             onFatalError.accept("%s: %d events wait for this actor, which does not keep up".formatted(name, EVENTS_MAX));
         }
@@ -220,11 +233,12 @@ public final class ActorLoop<E, F> implements AutoCloseable {
         cpuTimes.ifPresent(histogram -> histogram.observe(Duration.ofNanos(readCpuNanos() - beginNanos)));
     }
 
-    /// Returns the CPU time that the calling thread has used.
+    /// Returns the CPU time that the calling thread has used, in nanoseconds.
     public static long readCpuNanos() {
         return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
     }
 
+    /// Takes the next event from the mailbox; null if the actor's wake-up time comes first.
     private @Nullable QueuedEvent<E> awaitNextEvent() throws InterruptedException {
         Duration wait = actor.wakeAt()
                 .map(clock::until)
@@ -238,7 +252,7 @@ public final class ActorLoop<E, F> implements AutoCloseable {
         }
     }
 
-    /// Waits until the thread has ended; drops the events that are left.
+    /// Interrupts the actor's thread and waits for the thread to exit. Queued events are dropped.
     @Override
     public void close() {
         hasEnded.set(true);

@@ -1,7 +1,7 @@
-/// Runs core's actors: one thread and one mailbox each. Start at [ActorLoop].
+/// Runs core's actors, each with one thread and one mailbox. Start at [ActorLoop].
 ///
-/// **Invariant:** only its own thread calls an actor; carrying out effects never blocks that thread;
-/// a mailbox has a limit, and an actor never goes on after it has lost an event.
+/// **Invariant:** an actor is called only from the actor's own thread; executing effects never blocks that thread;
+/// each mailbox is bounded, and an actor never continues after losing an event.
 @NullMarked
 package io.panal.consensus.actor;
 

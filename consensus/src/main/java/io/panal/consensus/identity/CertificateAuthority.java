@@ -39,11 +39,12 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequestBuilder;
 
-/// The swarm's certificate authority: signs nodes' certificates.
+/// The swarm's certificate authority (CA): a root certificate with the private key that signs the nodes'
+/// certificates.
 ///
-/// Subject names, validity and the back-dating by an hour are swarmkit's.
+/// The subject names, validity periods and backdating by one hour follow swarmkit.
 public final class CertificateAuthority {
-    /// Default validity of a node's certificate.
+    /// The default validity period of a node's certificate.
     public static final Duration NODE_VALIDITY = Duration.ofDays(90);
 
     private static final Duration ROOT_VALIDITY = Duration.ofDays(20L * 365);
@@ -52,6 +53,7 @@ public final class CertificateAuthority {
 
     private final X509Certificate certificate;
     private final PrivateKey key;
+    /// The cross-signed certificates that nodes append to the chain during a root rotation.
     private final List<X509Certificate> intermediates;
 
     private CertificateAuthority(X509Certificate certificate, PrivateKey key, List<X509Certificate> intermediates) {
@@ -60,7 +62,7 @@ public final class CertificateAuthority {
         this.intermediates = List.copyOf(intermediates);
     }
 
-    /// Creates a self-signed root with a new key.
+    /// Creates a CA with a new key and a self-signed root certificate, valid for 20 years.
     public static CertificateAuthority create(Instant now) {
         KeyPair pair = SigningRequest.newKey();
         // A PrintableString, as cfssl writes when it signs this root: Go compares names byte by byte.
@@ -81,7 +83,9 @@ public final class CertificateAuthority {
         builder.addExtension(Extension.subjectKeyIdentifier, false, key);
     }
 
-    /// Programs compute this id in different ways, and a node finds a certificate's root by it.
+    /// Returns the root's subject key identifier, and computes an identifier only if the certificate has none.
+    ///
+    /// Tools compute the identifier in different ways, and a node finds a certificate's root by the identifier.
     private static SubjectKeyIdentifier keyId(X509Certificate root) throws IOException, GeneralSecurityException {
         byte[] keyId = root.getExtensionValue(Extension.subjectKeyIdentifier.getId());
         return keyId == null
@@ -89,7 +93,8 @@ public final class CertificateAuthority {
                 : SubjectKeyIdentifier.getInstance(JcaX509ExtensionUtils.parseExtensionValue(keyId));
     }
 
-    /// Signs another root, so that nodes that trust only this one accept certificates of the other.
+    /// Cross-signs the next root for a rotation, so that nodes that trust only this root accept the next root's
+    /// certificates.
     public X509Certificate crossSign(X509Certificate next, Instant now) {
         try {
             var builder = builder(
@@ -109,7 +114,7 @@ public final class CertificateAuthority {
         }
     }
 
-    /// Writes the request with which an external CA signs this root.
+    /// Returns a CSR in PEM with which an external CA can cross-sign this root.
     String crossSigningRequest() throws IOException {
         var extensions = new ExtensionsGenerator();
         extensions.addExtension(Extension.basicConstraints, true, new BasicConstraints(true));
@@ -123,12 +128,13 @@ public final class CertificateAuthority {
         }
     }
 
-    /// The same root with additional certificates, which its nodes send after their own.
+    /// Returns the same CA with cross-signed certificates, which nodes send after the leaf certificate.
     public CertificateAuthority withIntermediates(List<X509Certificate> others) {
         return new CertificateAuthority(certificate, key, others);
     }
 
-    /// Returns what a node must send: its certificate, and those that lead to the root that other nodes trust.
+    /// Returns the chain that a node must present: the issued certificate, followed by the intermediates that lead
+    /// to the root that other nodes trust.
     public List<X509Certificate> chain(X509Certificate issued) {
         return Stream.concat(Stream.of(issued), intermediates.stream()).toList();
     }
@@ -137,9 +143,9 @@ public final class CertificateAuthority {
         return X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded());
     }
 
-    /// Reads a root from the results of [#certificateText] and [#keyText].
+    /// Parses a CA from the PEM strings of [#certificateText] and [#keyText].
     ///
-    /// @throws IOException if they are unreadable or do not belong together
+    /// @throws IOException if a string is malformed, or the key does not match the certificate
     public static CertificateAuthority read(String certificateText, String keyText) throws IOException {
         List<X509Certificate> certificates = Pem.certificates(certificateText);
         if (certificates.isEmpty()) {
@@ -152,22 +158,25 @@ public final class CertificateAuthority {
         return ca;
     }
 
+    /// Returns the CA's root certificate.
     public X509Certificate certificate() {
         return certificate;
     }
 
+    /// Returns the root certificate in PEM.
     public String certificateText() {
         return Pem.text(List.of(certificate));
     }
 
-    /// The private key in PKCS#8; store it only in the encrypted log.
+    /// Returns the CA's private key as PKCS#8 in PEM. The key must be stored only in the encrypted Raft log.
     public String keyText() {
         return Pem.text(key);
     }
 
-    /// Issues a node's certificate.
+    /// Issues a node's certificate for TLS client and server authentication, with the cluster id, role and node id
+    /// as the subject.
     ///
-    /// @param validity the validity from now; limited by the root's own validity
+    /// @param validity the validity period from `now`, capped at the root's expiry
     public X509Certificate issue(SigningRequest request, NodeName name, Instant now, Duration validity) {
         var subject = new X500NameBuilder(BCStyle.INSTANCE)
                 .addRDN(BCStyle.O, name.clusterId())
@@ -194,9 +203,10 @@ public final class CertificateAuthority {
         }
     }
 
-    /// Signs a statement, for [Credentials#isSignedByRoot].
+    /// Signs a string with the CA's key, for verification with [Credentials#isSignedByRoot].
     ///
-    /// @param statement text that begins with its subject, so that it cannot be mistaken for a certificate
+    /// @param statement a string that begins with its topic, so that the signed bytes cannot be mistaken for a
+    ///     certificate
     public byte[] sign(String statement) {
         try {
             Signature signature = Signature.getInstance(Credentials.signatureAlgorithmFor(key.getAlgorithm()));
@@ -208,7 +218,7 @@ public final class CertificateAuthority {
         }
     }
 
-    /// Checks a result of [#sign].
+    /// Returns whether the bytes are this CA's signature of the statement, as produced by [#sign].
     public boolean hasSigned(String statement, byte[] signature) {
         return Credentials.isValidSignature(certificate.getPublicKey(), statement, signature);
     }

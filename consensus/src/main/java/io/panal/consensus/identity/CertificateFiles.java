@@ -14,27 +14,32 @@ import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// Stores a node's credentials: `swarm-root-ca.crt`, `swarm-node.crt`, `swarm-node.key`, each with mode 0600.
+/// Stores a node's credentials in `swarm-root-ca.crt`, `swarm-node.crt` and `swarm-node.key`, each with mode 0600.
 ///
-/// The key's file also contains the disk key, which encrypts the manager's data keys. If autolock is on, both are
-/// encrypted with the unlock key, so that renaming one file changes everything at once.
+/// The key file also contains the disk key, which encrypts the manager's data keys. With autolock, both keys are
+/// encrypted with the unlock key. A single atomic rename therefore changes everything at once.
 public final class CertificateFiles {
     private static final String DISK_KEY_PEM_TYPE = "DISK KEY";
     private static final String SEALED_KEYS_PEM_TYPE = "SEALED KEYS";
     private static final String CHECKSUM_PEM_TYPE = "CRC32C";
+    /// The AES-GCM associated data for encrypting the keys with the unlock key.
     private static final byte[] ASSOCIATED_DATA = SEALED_KEYS_PEM_TYPE.getBytes(StandardCharsets.US_ASCII);
 
     private final Path directory;
     private Optional<EncryptionKey> unlockKey = Optional.empty();
     private @Nullable EncryptionKey diskKey;
 
-    /// @param directory `DATA/swarm/certificates`
+    /// Creates the store without accessing any file.
+    ///
+    /// @param directory the directory `DATA/swarm/certificates`
     public CertificateFiles(Path directory) {
         this.directory = directory;
     }
 
-    /// Writes all three files. The key's file also contains the certificate and decides if they differ, so that one
-    /// rename changes both.
+    /// Writes the root, key and certificate files.
+    ///
+    /// The key file also contains the certificate, and takes precedence over the certificate file, so that one
+    /// atomic rename replaces key and certificate together.
     public synchronized void save(Credentials credentials) throws IOException {
         write(rootsFile(), credentials.rootsText());
         String keys = encryptIfLocked(credentials.keyText() + Pem.text(DISK_KEY_PEM_TYPE, diskKey().toBytes())) + credentials.chainText();
@@ -42,6 +47,7 @@ public final class CertificateFiles {
         write(certificateFile(), credentials.chainText());
     }
 
+    /// Returns a PEM block with the CRC32C of the text.
     private static String checksumBlock(String text) {
         var crc = new CRC32C();
         crc.update(text.getBytes(StandardCharsets.US_ASCII));
@@ -50,7 +56,11 @@ public final class CertificateFiles {
                 ByteBuffer.allocate(Integer.BYTES).putInt((int) crc.getValue()).array());
     }
 
-    /// A damaged certificate can often still be read, and would only make every other node refuse this one.
+    /// Reads the key file, and verifies and strips the checksum if present; empty if the file does not exist.
+    ///
+    /// A corrupt certificate often still parses, and would only cause every other node to reject this node.
+    ///
+    /// @throws IOException if the checksum is wrong
     private Optional<String> readKeyFile() throws IOException {
         Optional<String> text = read(keyFile());
         int end = text.map(all -> all.indexOf("-----BEGIN " + CHECKSUM_PEM_TYPE)).orElse(-1);
@@ -64,8 +74,10 @@ public final class CertificateFiles {
         return Optional.of(content);
     }
 
-    /// A root signs itself, unless it is an external CA's intermediate one; other programs read that file, so it has no
-    /// checksum.
+    /// Returns whether the stored roots are uncorrupted, by verifying signatures. A root is self-signed, except
+    /// for an external CA's intermediate, which must have signed the chain.
+    ///
+    /// The root file has no checksum, because other programs read the file.
     private static boolean areRootsIntact(List<X509Certificate> roots, List<X509Certificate> chain) {
         Predicate<X509Certificate> claimsRoot =
                 root -> root.getSubjectX500Principal().equals(root.getIssuerX500Principal());
@@ -90,18 +102,21 @@ public final class CertificateFiles {
                 .orElse(keys);
     }
 
-    /// Writes all three files, encrypted with this unlock key, or in plain text if there is none.
+    /// Rewrites the files with the keys encrypted by a new unlock key, or in plain text if `key` is empty. Does
+    /// nothing if the unlock key is unchanged.
     public synchronized void lockWith(Optional<EncryptionKey> key, Credentials credentials) throws IOException {
         if (!unlockKey.equals(key)) {
             lockWith(key, diskKey(), credentials);
         }
     }
 
+    /// Returns whether `key` is the unlock key in use, where empty means no autolock.
     public synchronized boolean isLockedWith(Optional<EncryptionKey> key) {
         return unlockKey.equals(key);
     }
 
-    /// Like [#lockWith], and also replaces the disk key: a copy of the former files then contains no key in use.
+    /// Rewrites the files with a new unlock key and a new disk key, so that a copy of the previous files contains
+    /// no encryption key still in use. If writing fails, the previous keys remain in memory.
     public synchronized void lockWith(Optional<EncryptionKey> key, EncryptionKey nextDiskKey, Credentials credentials)
             throws IOException {
         Optional<EncryptionKey> previousLock = unlockKey;
@@ -120,7 +135,7 @@ public final class CertificateFiles {
         }
     }
 
-    /// Whether [#unlock] must be called before [#load].
+    /// Returns whether the stored keys are encrypted by autolock, so that [#unlock] must be called before [#load].
     public synchronized boolean isLocked() throws IOException {
         Optional<String> text = readKeyFile();
         return unlockKey.isEmpty()
@@ -128,9 +143,9 @@ public final class CertificateFiles {
                 && !parseFile(keyFile(), () -> Pem.blocks(text.get(), SEALED_KEYS_PEM_TYPE)).isEmpty();
     }
 
-    /// Sets the unlock key.
+    /// Verifies an unlock key against the key file, and keeps the key for later reads and writes.
     ///
-    /// @return false if it is wrong
+    /// @return false if the key is wrong
     public synchronized boolean unlock(EncryptionKey key) throws IOException {
         String text = readKeyFile().orElse("");
         for (byte[] sealed : Pem.blocks(text, SEALED_KEYS_PEM_TYPE)) {
@@ -144,9 +159,9 @@ public final class CertificateFiles {
         return true;
     }
 
-    /// Returns the saved credentials; empty if the node has never joined a swarm or has left it.
+    /// Loads and verifies the saved credentials; empty if the node has never joined a swarm or has left the swarm.
     ///
-    /// @throws IOException if the files are damaged, do not belong together, or are locked
+    /// @throws IOException if the files are corrupt, do not match, or are locked
     public synchronized Optional<Credentials> load() throws IOException {
         Optional<String> rootsText = read(rootsFile());
         Optional<String> text = readKeyFile();
@@ -171,10 +186,15 @@ public final class CertificateFiles {
         return Optional.of(credentials);
     }
 
+    /// A callback that parses the content of one credential file.
     private interface Parser<T> {
+        /// Parses the file's content.
+        ///
+        /// @throws IOException if the content is malformed
         T parse() throws IOException;
     }
 
+    /// Runs the parser, and converts any parse failure to an exception that names the corrupt file.
     private static <T> T parseFile(DurableFile file, Parser<T> parser) throws IOException {
         try {
             return parser.parse();
@@ -192,7 +212,7 @@ public final class CertificateFiles {
         return new String(key.open(sealed.getFirst(), ASSOCIATED_DATA), StandardCharsets.US_ASCII);
     }
 
-    /// The key for this node's own files; created on the first call.
+    /// Returns the key that encrypts this node's own files, and generates the key if none was loaded.
     public synchronized EncryptionKey diskKey() {
         EncryptionKey known = diskKey;
         if (known == null) {
@@ -202,7 +222,7 @@ public final class CertificateFiles {
         return known;
     }
 
-    /// Deletes the files when the node leaves the swarm.
+    /// Deletes the three files and discards the keys in memory, when the node leaves the swarm.
     public synchronized void remove() throws IOException {
         keyFile().remove();
         certificateFile().remove();

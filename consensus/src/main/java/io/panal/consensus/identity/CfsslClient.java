@@ -24,15 +24,18 @@ import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLContext;
 import tools.jackson.databind.JsonNode;
 
-/// Calls cfssl's `sign` over TLS, within limits of time and size. Does not check the certificate that it returns.
+/// Calls the `sign` endpoint of an external cfssl CA over TLS, with a timeout and a response size limit. Does not
+/// validate the returned certificate.
 final class CfsslClient {
     private static final int RESPONSE_BYTES_MAX = 64 << 10;
     private static final int QUOTED_ERROR_LENGTH_MAX = 200;
 
     private final SSLContext tls;
 
-    /// @param root must have signed the server's own certificate
-    /// @param caller empty to send no certificate
+    /// Creates a client that trusts only one root.
+    ///
+    /// @param root the root that must have signed the server's TLS certificate
+    /// @param caller the identity for client authentication; empty to send no certificate
     CfsslClient(X509Certificate root, Optional<Identity> caller) {
         tls = TlsContexts.of(caller.map(Identity::keyManager), TlsContexts.trusting(List.of(root)));
     }
@@ -69,7 +72,7 @@ final class CfsslClient {
                     .header("Content-Type", "application/json")
                     .POST(HttpRequest.BodyPublishers.ofByteArray(body))
                     .build();
-            // The request's own timeout would not cover the answer's body.
+            // The request's own timeout would not cover the response body.
             return client.sendAsync(request, BodyHandlers.limiting(BodyHandlers.ofByteArray(), RESPONSE_BYTES_MAX))
                     .get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (IllegalArgumentException e) {

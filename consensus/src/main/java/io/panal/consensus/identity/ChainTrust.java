@@ -7,7 +7,8 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
-/// Checks the chain of certificates, not host names, because nodes may have any address.
+/// A base for TLS trust managers that verify only the certificate chain. Hostnames are not verified, because a
+/// node may have any address.
 abstract class ChainTrust extends X509ExtendedTrustManager {
     @Override
     public final void checkClientTrusted(X509Certificate[] chain, String type, @Nullable Socket socket)

@@ -12,16 +12,17 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-/// A node's key, its certificate and the roots that it trusts; always replaced together.
+/// A node's private key, certificate chain and trusted roots, which are always replaced together.
 ///
-/// @param key the node's private key
-/// @param chain certificates, beginning with the node's own
-/// @param roots trusted roots; several during a rotation
+/// @param chain the certificates, beginning with the node's own certificate
+/// @param roots the trusted roots; several during a root rotation
 public record Credentials(PrivateKey key, List<X509Certificate> chain, List<X509Certificate> roots) {
-    /// How far back certificates are dated, for nodes whose clocks are slow.
+    /// The time by which certificates are backdated, to tolerate nodes with slow clocks.
     static final Duration CLOCK_SKEW = Duration.ofHours(1);
 
+    /// The earliest time of renewal, as a fraction of the certificate's lifetime.
     private static final double RENEWAL_FRACTION_MIN = 0.5;
+    /// The latest time of renewal, as a fraction of the certificate's lifetime.
     private static final double RENEWAL_FRACTION_MAX = 0.8;
 
     public Credentials {
@@ -29,7 +30,7 @@ public record Credentials(PrivateKey key, List<X509Certificate> chain, List<X509
         roots = List.copyOf(roots);
     }
 
-    /// Combines the results of an enrollment and checks them.
+    /// Parses and validates the PEM certificates that a node has received for a key at enrollment.
     ///
     /// @throws IOException if the certificate does not match the key, is not signed by a root, or names no node
     public static Credentials of(PrivateKey key, String chainText, String rootsText) throws IOException {
@@ -47,52 +48,58 @@ public record Credentials(PrivateKey key, List<X509Certificate> chain, List<X509
         return credentials;
     }
 
-    /// Whether each certificate is signed by the next, which is an authority, and one by a root. Ignores dates.
+    /// Returns whether each certificate is signed by the next, which must be a CA, and any certificate of the
+    /// chain is signed by a root. Ignores validity dates.
     public static boolean chainsToRoot(List<X509Certificate> chain, List<X509Certificate> roots) {
         for (int i = 1; i < chain.size(); i++) {
             if (chain.get(i).getBasicConstraints() < 0 || !CertificateFiles.isIssuedBy(chain.get(i - 1), chain.get(i))) {
                 return false;
             }
         }
-        // After a rotation, the chain may end with the former root's signature of the present one.
+        // After a rotation, the chain may end with the current root, cross-signed by the previous root.
         return chain.stream()
                 .anyMatch(certificate -> roots.stream().anyMatch(root -> CertificateFiles.isIssuedBy(certificate, root)));
     }
 
+    /// Returns the node's own certificate, the first of the chain.
     public X509Certificate certificate() {
         return chain.getFirst();
     }
 
-    /// The node's id, role and swarm in its certificate.
+    /// Returns the node id, role and cluster id from the certificate's subject.
     public NodeName name() {
         return NodeName.of(certificate())
                 .orElseThrow(() -> new IllegalStateException("no node's certificate: " + certificate()));
     }
 
-    /// The same credentials with other trusted roots.
+    /// Returns a copy with the same key and chain, and other trusted roots.
     public Credentials withRoots(List<X509Certificate> others) {
         return new Credentials(key, chain, others);
     }
 
+    /// Returns the trusted root certificates in PEM.
     public String rootsText() {
         return Pem.text(roots);
     }
 
+    /// Returns the certificate chain in PEM, with the node's certificate first.
     public String chainText() {
         return Pem.text(chain);
     }
 
+    /// Returns the node's unencrypted private key in PEM.
     public String keyText() {
         return Pem.text(key);
     }
 
+    /// Returns whether the node's certificate has expired at `now`.
     public boolean isExpired(Instant now) {
         return now.isAfter(certificate().getNotAfter().toInstant());
     }
 
-    /// When to request a new certificate: between half and four fifths of its validity, as in swarmkit.
+    /// Returns the time at which to renew the certificate: between 50% and 80% of the lifetime, as in swarmkit.
     ///
-    /// @param jitter random number from 0 to 1, so that not all nodes ask at the same time
+    /// @param jitter a random number from 0 to 1, so that not all nodes renew at the same time
     public Instant renewAt(double jitter) {
         Instant from = certificate().getNotBefore().toInstant().plus(CLOCK_SKEW);
         Duration life = Duration.between(from, certificate().getNotAfter().toInstant());
@@ -100,7 +107,8 @@ public record Credentials(PrivateKey key, List<X509Certificate> chain, List<X509
         return from.plusMillis((long) (life.toMillis() * part));
     }
 
-    /// Checks that a trusted root has signed a statement with [CertificateAuthority#sign].
+    /// Returns whether a trusted root has produced this signature of the statement with
+    /// [CertificateAuthority#sign].
     public boolean isSignedByRoot(String statement, byte[] signature) {
         return roots.stream().anyMatch(root -> isValidSignature(root.getPublicKey(), statement, signature));
     }
@@ -116,19 +124,21 @@ public record Credentials(PrivateKey key, List<X509Certificate> chain, List<X509
         }
     }
 
-    /// @param keyAlgorithm the JDK's name, `EC` or `RSA`
+    /// Returns the JDK's name of the SHA-256 signature algorithm for a key type.
+    ///
+    /// @param keyAlgorithm the JDK's name of the key type, `EC` or `RSA`
     static String signatureAlgorithmFor(String keyAlgorithm) {
         return keyAlgorithm.equals("RSA") ? "SHA256withRSA" : "SHA256withECDSA";
     }
 
-    /// Whether key and certificate belong together.
+    /// Returns whether the private key matches the certificate's public key, by verifying a test signature.
     public boolean keyMatchesCertificate() {
         try {
             var signature = Signature.getInstance(signatureAlgorithmFor(key.getAlgorithm()));
             signature.initSign(key);
             signature.update(certificate().getSerialNumber().toByteArray());
             byte[] signed = signature.sign();
-            // Uses only the key, because an authority's certificate does not allow signing data.
+            // Verifies with the bare public key, because a CA certificate's key usage does not allow signing data.
             signature.initVerify(certificate().getPublicKey());
             signature.update(certificate().getSerialNumber().toByteArray());
             return signature.verify(signed);

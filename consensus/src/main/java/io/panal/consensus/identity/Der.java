@@ -3,7 +3,7 @@ package io.panal.consensus.identity;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 
-/// Writes the parts of ASN.1's DER encoding (X.690) that a certificate request needs.
+/// Encodes the subset of ASN.1 DER (X.690) that a certificate signing request needs.
 final class Der {
     private static final int BIT_STRING = 0x03;
     private static final int UTF8_STRING = 0x0c;
@@ -17,7 +17,7 @@ final class Der {
         return encodeTagLengthValue(SEQUENCE, parts);
     }
 
-    /// Supports a single element: several would have to be sorted.
+    /// Encodes a SET with a single element. Several elements are unsupported, because DER would require sorting.
     static byte[] set(byte[] part) {
         return encodeTagLengthValue(SET, part);
     }
@@ -26,7 +26,7 @@ final class Der {
         return encodeTagLengthValue(UTF8_STRING, text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /// Writes whole bytes, without unused bits.
+    /// Encodes whole bytes as a BIT STRING, with no unused bits.
     static byte[] bitString(byte[] bytes) {
         return encodeTagLengthValue(BIT_STRING, new byte[] {0}, bytes);
     }

@@ -11,9 +11,9 @@ import javax.crypto.SecretKey;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/// A key that encrypts files (AES-256-GCM).
+/// An AES-256-GCM key for encrypting files at rest.
 public final class EncryptionKey {
-    /// Length of [#toBytes].
+    /// The length of the raw key from [#toBytes], in bytes.
     public static final int BYTES = 32;
 
     private static final String UNLOCK_PREFIX = "SWMKEY-1-";
@@ -28,13 +28,14 @@ public final class EncryptionKey {
         key = new SecretKeySpec(encoded, "AES");
     }
 
+    /// Generates a new key from a secure random source.
     public static EncryptionKey generate() {
         var encoded = new byte[BYTES];
         RANDOM.nextBytes(encoded);
         return new EncryptionKey(encoded);
     }
 
-    /// Reads the result of [#toBytes].
+    /// Restores a key from the raw bytes that [#toBytes] returned.
     ///
     /// @throws IOException if the length is wrong
     public static EncryptionKey decode(byte[] encoded) throws IOException {
@@ -44,7 +45,7 @@ public final class EncryptionKey {
         return new EncryptionKey(encoded);
     }
 
-    /// Reads the result of [#unlockKey]; empty if the text has another form.
+    /// Parses an unlock key in the format of [#unlockKey]; empty if the string is malformed.
     public static Optional<EncryptionKey> ofUnlockKey(String text) {
         if (!text.startsWith(UNLOCK_PREFIX)) {
             return Optional.empty();
@@ -57,17 +58,20 @@ public final class EncryptionKey {
         }
     }
 
-    /// The key in swarmkit's form for users: `SWMKEY-1-` and unpadded base 64.
+    /// Returns this key in swarmkit's unlock key format for users: `SWMKEY-1-` and unpadded Base64.
     public String unlockKey() {
         return UNLOCK_PREFIX + Base64.getEncoder().withoutPadding().encodeToString(toBytes());
     }
 
-    /// The unencrypted key.
+    /// Returns the raw, unencrypted bytes of the key.
     public byte[] toBytes() {
         return key.getEncoded();
     }
 
-    /// @param associatedData data that must be equal when the content is decrypted; not part of the result
+    /// Encrypts and authenticates content with a random nonce, and returns the nonce followed by the ciphertext.
+    ///
+    /// @param associatedData the associated data, which is not part of the result and must be the same for
+    ///     decryption
     public byte[] seal(byte[] content, byte[] associatedData) {
         var nonce = new byte[NONCE_BYTES];
         RANDOM.nextBytes(nonce);
@@ -85,7 +89,9 @@ public final class EncryptionKey {
         }
     }
 
-    /// @throws IOException if the content was encrypted with another key or changed
+    /// Authenticates and decrypts a result of [#seal].
+    ///
+    /// @throws IOException if the data was modified, or was encrypted with another key or other associated data
     public byte[] open(byte[] sealed, byte[] associatedData) throws IOException {
         if (sealed.length < NONCE_BYTES) {
             throw new IOException("a sealed record is cut");

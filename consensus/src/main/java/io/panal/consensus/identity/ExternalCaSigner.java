@@ -20,16 +20,18 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// A root whose certificates are signed by cfssl servers.
+/// Obtains the certificates of a swarm root from external cfssl servers.
 ///
-/// Asks the servers in turn until one returns exactly what was requested; otherwise throws with the reason of each.
+/// Tries the servers in order until a server returns exactly the requested certificate. Otherwise throws with the
+/// failure reason of each server.
 public final class ExternalCaSigner {
     private static final System.Logger LOG = System.getLogger(ExternalCaSigner.class.getName());
-    /// For all servers together; a node waits 10 s for its manager.
+    /// The timeout for trying all servers together. A node waits 10 s for the manager's response.
     private static final Duration TOTAL_TIMEOUT = Duration.ofSeconds(8);
-    /// [Credentials#renewAt] does not count the first hour.
+    /// The shortest accepted validity period of a certificate. [Credentials#renewAt] does not count the first
+    /// hour.
     private static final Duration VALIDITY_MIN = Credentials.CLOCK_SKEW.multipliedBy(2);
-    /// RFC 5280, GeneralName.
+    /// The type number of `dNSName` in a subject alternative name (RFC 5280, GeneralName).
     private static final int DNS_NAME = 2;
 
     private final X509Certificate root;
@@ -37,8 +39,11 @@ public final class ExternalCaSigner {
     private final List<String> urls;
     private final CfsslClient client;
 
-    /// @param intermediates certificates that nodes send after their own during a rotation
-    /// @param caller the manager that asks; empty if it has no certificate yet
+    /// Creates a signer for the cfssl servers at `urls`, which sign with `root`.
+    ///
+    /// @param intermediates the cross-signed certificates that nodes send after the leaf certificate during a
+    ///     rotation
+    /// @param caller the requesting manager's identity; empty if the manager has no certificate yet
     public ExternalCaSigner(
             X509Certificate root, List<X509Certificate> intermediates, List<String> urls, Optional<Identity> caller) {
         this.root = root;
@@ -47,9 +52,10 @@ public final class ExternalCaSigner {
         client = new CfsslClient(root, caller);
     }
 
-    /// Returns the chain that a node must send, beginning with its new certificate.
+    /// Requests and validates a node certificate, and returns the chain that the node must present, leaf first.
     ///
-    /// @param request PEM of the node's request for `key`
+    /// @param request the node's CSR for `key`, in PEM
+    /// @throws IOException if no server returns an acceptable certificate
     public List<X509Certificate> issue(String request, PublicKey key, NodeName name) throws IOException {
         List<String> hosts = List.of(name.role().unit(), name.nodeId());
         var names = List.of(Map.of("O", name.clusterId(), "OU", name.role().unit()));
@@ -62,7 +68,9 @@ public final class ExternalCaSigner {
         return Stream.concat(Stream.of(issued), intermediates.stream()).toList();
     }
 
-    /// Creates a key and has it signed.
+    /// Generates a key pair for a node, and obtains the certificate from the external CA.
+    ///
+    /// @throws IOException if signing fails, or the chain does not lead to a `trusted` root
     public Credentials issueCredentials(NodeName name, List<X509Certificate> trusted) throws IOException {
         KeyPair key = SigningRequest.newKey();
         List<X509Certificate> chain = issue(SigningRequest.createPem(key), key.getPublic(), name);
@@ -72,7 +80,8 @@ public final class ExternalCaSigner {
         return new Credentials(key.getPrivate(), chain, trusted);
     }
 
-    /// Has the next root signed, with the signing profile `CA` as in swarmkit.
+    /// Requests a cross-signed certificate for the next root from the external CA, with the signing profile `CA`
+    /// as in swarmkit.
     public X509Certificate crossSign(CertificateAuthority next) throws IOException {
         X509Certificate trial = next.issue(
                 new SigningRequest(SigningRequest.newKey().getPublic()),
@@ -87,10 +96,16 @@ public final class ExternalCaSigner {
                         "is not a CA's with the next root's name"));
     }
 
+    /// A callback that validates a certificate from the external CA.
     private interface CertificateValidator {
+        /// Validates the certificate that the external CA returned.
+        ///
+        /// @throws CertificateException if the certificate differs from the request
         void validate(X509Certificate response) throws CertificateException;
     }
 
+    /// Sends the signing request to each server in turn, with an equal share of the remaining timeout, and returns
+    /// the first valid certificate.
     private X509Certificate requestCertificate(Map<String, Object> request, PublicKey key, CertificateValidator validator) throws IOException {
         long end = System.nanoTime() + TOTAL_TIMEOUT.toNanos();
         var failures = new ArrayList<String>();
@@ -122,7 +137,7 @@ public final class ExternalCaSigner {
         Instant until = response.getNotAfter().toInstant();
         Duration life = Duration.between(from, until);
         Instant now = Instant.now();
-        // After half of its time, a node would ask for the next certificate at once, again and again.
+        // With a certificate past half of the lifetime, a node would renew immediately, in an endless loop.
         require(
                 life.compareTo(VALIDITY_MIN) >= 0
                         && !now.isBefore(from)
@@ -130,7 +145,8 @@ public final class ExternalCaSigner {
                 "is valid from %s until %s: check the clocks, and set an expiry of at least 2h".formatted(from, until));
     }
 
-    /// A server may copy names from the request, which a node could use to pose as another host.
+    /// Verifies that the certificate has exactly the requested subject, and no other alternative names. A server
+    /// may copy names from the CSR, with which a node could impersonate another host.
     private static void checkNames(X509Certificate response, NodeName name, List<String> hosts)
             throws CertificateException {
         List<String> parts =
@@ -146,6 +162,8 @@ public final class ExternalCaSigner {
                 "names other hosts");
     }
 
+    /// Verifies that the certificate is not a CA certificate, and works for both TLS client and server
+    /// authentication.
     private void checkUsage(X509Certificate response) throws CertificateException {
         require(response.getBasicConstraints() < 0, "would make the node a CA");
         var trusted = new TrustedRoots(List.of(root));

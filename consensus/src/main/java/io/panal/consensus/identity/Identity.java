@@ -13,57 +13,66 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
-/// This node's credentials, which can be replaced while connections are open.
+/// Holds this node's TLS credentials, which can be replaced while connections are open.
 ///
-/// New connections use the new credentials at once. Open ones keep the former, so watchers reconnect.
+/// New connections use the new credentials at once. Open connections keep the previous credentials, so their
+/// owners register with [#watch] and reconnect.
 public final class Identity {
+    /// The current credentials and the validator for their root certificates, replaced together atomically.
     private record State(Credentials credentials, TrustedRoots roots) {}
 
     private final List<Runnable> watchers = new CopyOnWriteArrayList<>();
     private volatile State state;
 
+    /// Creates an identity with the node's initial key, certificate chain and trusted roots.
     public Identity(Credentials credentials) {
         state = new State(credentials, new TrustedRoots(credentials.roots()));
     }
 
+    /// Returns the node's current private key, certificate chain and trusted roots.
     public Credentials credentials() {
         return state.credentials;
     }
 
+    /// Returns the node ID, role and cluster ID in the node's current certificate.
     public NodeName name() {
         return state.credentials.name();
     }
 
-    /// Replaces the credentials and notifies the watchers.
+    /// Replaces the node's credentials, and runs the callbacks of [#watch] on the calling thread.
     public void replace(Credentials credentials) {
         state = new State(credentials, new TrustedRoots(credentials.roots()));
         watchers.forEach(Runnable::run);
     }
 
-    /// Registers a callback for each [#replace]; it must not block.
+    /// Registers a callback that runs after each change of the credentials by [#replace]. The callback must not
+    /// block.
     public void watch(Runnable watcher) {
         watchers.add(watcher);
     }
 
+    /// Removes a credential change callback that was registered with [#watch].
     public void unwatch(Runnable watcher) {
         watchers.remove(watcher);
     }
 
-    /// The node's key and certificate, for both ends of a connection.
+    /// Returns a TLS key manager that presents the node's current key and certificate, as client or as server.
     public X509ExtendedKeyManager keyManager() {
         return new CurrentKeys();
     }
 
-    /// For a server: accepts any node of this swarm. Each service checks the role itself.
+    /// Returns a TLS trust manager for a server that accepts any node of this swarm. Each service must check the
+    /// caller's role.
     public X509ExtendedTrustManager trustAnyNode() {
         return new SwarmTrust(Optional.empty());
     }
 
-    /// For a client: accepts only managers of this swarm, at any address.
+    /// Returns a TLS trust manager for a client that accepts only managers of this swarm, at any address.
     public X509ExtendedTrustManager trustManagersOnly() {
         return new SwarmTrust(Optional.of(NodeRole.MANAGER));
     }
 
+    /// Supplies the node's current private key and certificate chain to each TLS handshake.
     private final class CurrentKeys extends X509ExtendedKeyManager {
         private static final String ALIAS = "node";
 
@@ -115,6 +124,8 @@ public final class Identity {
         }
     }
 
+    /// Validates a peer's certificate against the current roots, and checks the cluster ID and, optionally, the
+    /// role.
     private final class SwarmTrust extends ChainTrust {
         private final Optional<NodeRole> requiredRole;
 
@@ -136,6 +147,8 @@ public final class Identity {
             checkName(chain[0], now.credentials);
         }
 
+        /// Rejects a peer certificate that names no node, belongs to another swarm, or lacks the required
+        /// role.
         private void checkName(X509Certificate certificate, Credentials credentials) throws CertificateException {
             NodeName peer = NodeName.of(certificate)
                     .orElseThrow(() -> new CertificateException("the peer's certificate names no node"));

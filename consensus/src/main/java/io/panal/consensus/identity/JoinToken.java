@@ -10,11 +10,11 @@ import java.util.random.RandomGenerator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The token with which a node joins; it contains the digest of the swarm's root: `SWMTKN-1-<digest>-<secret>`
-/// (swarmkit, `ca/config.go`).
+/// The token with which a node joins a swarm: `SWMTKN-1-<digest>-<secret>` (swarmkit, `ca/config.go`). The digest
+/// pins the swarm's root CA certificate.
 ///
-/// @param digest SHA-256 of the root certificate (DER) in base 36, 50 characters
-/// @param secret 128 random bits in base 36, 25 characters
+/// @param digest the SHA-256 of the root certificate (DER) in base 36, 50 characters
+/// @param secret a secret of 128 random bits in base 36, 25 characters
 public record JoinToken(String digest, String secret) {
     private static final Pattern TOKEN_PATTERN = Pattern.compile("SWMTKN-1-([0-9a-z]{50})-([0-9a-z]{25})");
     private static final int DIGEST_LENGTH = 50;
@@ -22,31 +22,31 @@ public record JoinToken(String digest, String secret) {
     private static final int SECRET_BYTES = 16;
     private static final int BASE = 36;
 
-    /// Creates a token for a root certificate.
+    /// Creates a join token with a new random secret and the digest of the given root CA certificate.
     public static JoinToken create(X509Certificate root, RandomGenerator random) {
         var secret = new byte[SECRET_BYTES];
         random.nextBytes(secret);
         return new JoinToken(digest(root), base36(secret, SECRET_LENGTH));
     }
 
-    /// Reads a user's text; empty if it is no token.
+    /// Parses a join token, ignoring surrounding whitespace. Returns empty if the string is malformed.
     public static Optional<JoinToken> parse(String text) {
         Matcher matcher = TOKEN_PATTERN.matcher(text.strip());
         return matcher.matches() ? Optional.of(new JoinToken(matcher.group(1), matcher.group(2))) : Optional.empty();
     }
 
-    /// Whether the token belongs to this certificate.
+    /// Returns whether the token's digest is the SHA-256 of the given root certificate.
     public boolean pins(X509Certificate root) {
         return digest.equals(digest(root));
     }
 
-    /// The digest in Docker's form: 64 hexadecimal digits.
+    /// Returns the root certificate's digest in Docker's format: 64 hexadecimal digits.
     public String fingerprint() {
         String digits = new BigInteger(digest, BASE).toString(16);
         return "0".repeat(Math.max(0, 64 - digits.length())) + digits;
     }
 
-    /// Compares two tokens in constant time.
+    /// Returns whether two tokens are equal, comparing in constant time.
     public boolean sameAs(JoinToken other) {
         return MessageDigest.isEqual(
                 toString().getBytes(StandardCharsets.US_ASCII), other.toString().getBytes(StandardCharsets.US_ASCII));

@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
 
 /// The subject of a node's certificate: `CN=node, OU=swarm-manager|swarm-worker, O=cluster`, as in swarmkit.
 ///
-/// @param nodeId 25 characters of base 36
-/// @param role the node's role
-/// @param clusterId 25 characters of base 36
+/// @param nodeId the node ID (CN), 25 characters of base 36
+/// @param role the node's role (OU)
+/// @param clusterId the cluster ID (O), 25 characters of base 36
 public record NodeName(String nodeId, NodeRole role, String clusterId) {
 
-    /// Reads a certificate's subject; empty if it does not name a node.
+    /// Parses a certificate's subject. Returns empty if the subject does not name a swarm node.
     public static Optional<NodeName> of(X509Certificate certificate) {
         Map<String, String> parts = new HashMap<>();
         try {
@@ -36,7 +36,8 @@ public record NodeName(String nodeId, NodeRole role, String clusterId) {
         return NodeRole.ofUnit(parts.getOrDefault("OU", "")).map(role -> new NodeName(nodeId, role, clusterId));
     }
 
-    /// Returns the name of a connection's peer; empty if it sent no certificate.
+    /// Returns the name in the certificate of a TLS session's peer. Returns empty if the session is null or the
+    /// peer sent no node certificate.
     public static Optional<NodeName> of(@Nullable SSLSession session) {
         if (session == null) {
             return Optional.empty();

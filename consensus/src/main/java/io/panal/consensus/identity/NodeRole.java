@@ -3,11 +3,11 @@ package io.panal.consensus.identity;
 import java.util.Arrays;
 import java.util.Optional;
 
-/// A node's role in its certificate.
+/// The role of a node, as stated in the OU of the node's certificate.
 public enum NodeRole {
-    /// Is a member of the log and answers other nodes.
+    /// A manager, which is a member of the Raft log and serves the requests of other nodes.
     MANAGER("swarm-manager"),
-    /// Only runs tasks.
+    /// A worker, which only runs tasks.
     WORKER("swarm-worker");
 
     private final String unit;
@@ -16,11 +16,12 @@ public enum NodeRole {
         this.unit = unit;
     }
 
-    /// The certificate's OU in swarmkit's spelling.
+    /// Returns the certificate's organizational unit (OU) for this role, in swarmkit's spelling.
     public String unit() {
         return unit;
     }
 
+    /// Returns the role for a certificate's organizational unit (OU), or empty if the OU is unknown.
     static Optional<NodeRole> ofUnit(String unit) {
         return Arrays.stream(values()).filter(role -> role.unit.equals(unit)).findFirst();
     }

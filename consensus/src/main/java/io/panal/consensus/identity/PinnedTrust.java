@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/// Trust for a node that has no certificate yet.
+/// The TLS trust manager of a joining node, which has no certificate yet and relies on the root digest in the join
+/// token.
 public final class PinnedTrust extends ChainTrust {
     private final Optional<TrustedRoots> roots;
 
@@ -14,12 +15,13 @@ public final class PinnedTrust extends ChainTrust {
         this.roots = roots;
     }
 
-    /// Accepts any server; used only to fetch the root certificate, which is then compared with the token.
+    /// Returns a trust manager that accepts any server. Use only to fetch the root certificate, which is then
+    /// verified against the join token.
     public static X509ExtendedTrustManager trustAnyServer() {
         return new PinnedTrust(Optional.empty());
     }
 
-    /// Accepts managers whose certificate this root has signed.
+    /// Returns a trust manager that accepts only managers whose certificate chains to the given root.
     public static X509ExtendedTrustManager managersSignedBy(X509Certificate root) {
         return new PinnedTrust(Optional.of(new TrustedRoots(List.of(root))));
     }

@@ -22,17 +22,19 @@ import org.bouncycastle.operator.jcajce.JcaContentVerifierProviderBuilder;
 import org.bouncycastle.pkcs.PKCSException;
 import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequest;
 
-/// A certificate request (PKCS#10) with a valid signature. Names in it are ignored, because the swarm assigns them.
+/// A certificate signing request (CSR, PKCS#10) with a valid signature. The requested subject is ignored, because
+/// the swarm assigns all names.
 ///
-/// @param publicKey a key on P-256 or P-384, or an RSA key of 2048 to 4096 bits: checking others would take too
-///     long for an unauthenticated caller
+/// @param publicKey a key on P-256 or P-384, or an RSA key of 2048 to 4096 bits; other keys would take too long to
+///     verify for an unauthenticated caller
 public record SigningRequest(PublicKey publicKey) {
-    /// In characters: more than twice what an RSA key of 4096 bits needs.
+    /// Limits the PEM text of a CSR, in characters: more than twice the length for an RSA key of 4096 bits.
     private static final int PEM_LENGTH_MAX = 4096;
 
     private static final int RSA_BITS_MIN = 2048;
     private static final int RSA_BITS_MAX = 4096;
-    /// The usual exponent 65537 has 17 bits; with a long one, each check is as slow as signing.
+    /// Limits the public exponent of an RSA key. The standard exponent 65537 has 17 bits; a long exponent makes
+    /// each verification as slow as signing.
     private static final int RSA_EXPONENT_BITS_MAX = 32;
 
     private static final Set<ASN1ObjectIdentifier> ACCEPTED_CURVES =
@@ -44,18 +46,19 @@ public record SigningRequest(PublicKey publicKey) {
             PKCSObjectIdentifiers.sha384WithRSAEncryption,
             PKCSObjectIdentifiers.sha512WithRSAEncryption);
 
-    /// RFC 2986: version 1 is written as 0, and the attributes may be empty but not missing.
+    /// The DER encoding of a CSR's version. RFC 2986 writes version 1 as 0.
     private static final byte[] VERSION = {0x02, 0x01, 0x00};
 
+    /// The DER encoding of an empty attribute set. In RFC 2986 the attributes may be empty but not missing.
     private static final byte[] NO_ATTRIBUTES = {(byte) 0xa0, 0x00};
-    /// 2.5.4.3
+    /// The DER encoding of the OID 2.5.4.3, the common name (CN) attribute.
     private static final byte[] COMMON_NAME = {0x06, 0x03, 0x55, 0x04, 0x03};
-    /// 1.2.840.10045.4.3.2
+    /// The DER encoding of the OID 1.2.840.10045.4.3.2, the CSR's signature algorithm.
     private static final byte[] ECDSA_WITH_SHA256 = {
         0x06, 0x08, 0x2a, (byte) 0x86, 0x48, (byte) 0xce, 0x3d, 0x04, 0x03, 0x02
     };
 
-    /// Creates a P-256 key.
+    /// Generates an elliptic curve key pair on P-256.
     public static KeyPair newKey() {
         try {
             var generator = KeyPairGenerator.getInstance("EC");
@@ -66,7 +69,7 @@ public record SigningRequest(PublicKey publicKey) {
         }
     }
 
-    /// Writes the request for a P-256 key.
+    /// Creates a signed CSR in PEM format for a P-256 key pair.
     ///
     /// Does not use Bouncy Castle, because only managers should have to load that library.
     public static String createPem(KeyPair key) {
@@ -84,9 +87,10 @@ public record SigningRequest(PublicKey publicKey) {
         }
     }
 
-    /// Reads a request; empty if it is malformed, its key is not accepted, or its signature is wrong.
+    /// Parses and verifies a CSR in PEM format. Returns empty if the CSR is malformed or too long, the key is not
+    /// accepted, or the signature is wrong.
     ///
-    /// Checks the kind of key before it computes anything with it.
+    /// Checks the key's type and size before any computation with the key.
     public static Optional<SigningRequest> parse(String text) {
         if (text.length() > PEM_LENGTH_MAX) {
             return Optional.empty();

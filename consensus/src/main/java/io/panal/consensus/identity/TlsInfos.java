@@ -7,19 +7,19 @@ import java.util.Base64;
 import java.util.List;
 import javax.security.auth.x500.X500Principal;
 
-/// The swarm's certificates as the API shows them.
+/// Converts the swarm's certificates to the `TLSInfo` objects of the Engine API.
 public final class TlsInfos {
-    /// For a node without a certificate.
+    /// The empty `TLSInfo` of a node without a certificate.
     public static final Node.TlsInfo NONE = new Node.TlsInfo("", "", "");
 
     private TlsInfos() {}
 
-    /// For a root that signs certificates.
+    /// Returns the `TLSInfo` of a root CA certificate, which is both the trust root and the issuer.
     public static Node.TlsInfo of(X509Certificate root) {
         return toTlsInfo(Pem.text(List.of(root)), root.getSubjectX500Principal(), root);
     }
 
-    /// For a node: its trusted roots and the issuer of its certificate.
+    /// Returns a node's `TLSInfo`: the trusted roots, and the subject and public key of the certificate's issuer.
     public static Node.TlsInfo of(Credentials credentials) {
         X509Certificate issuer = credentials.chain().size() > 1
                 ? credentials.chain().get(1)

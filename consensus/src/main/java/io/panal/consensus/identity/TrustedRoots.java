@@ -6,7 +6,7 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import javax.net.ssl.X509TrustManager;
 
-/// Checks certificates against the trusted roots with the JDK's path validation.
+/// Validates certificate chains against the trusted root CAs, with the JDK's path validation.
 final class TrustedRoots {
     private final X509TrustManager validator;
 
@@ -22,6 +22,7 @@ final class TrustedRoots {
         validator.checkClientTrusted(chain, type);
     }
 
+    /// Returns whether the certificate chain is valid and leads to a trusted root.
     boolean isTrusted(List<X509Certificate> chain) {
         try {
             validator.checkClientTrusted(chain.toArray(X509Certificate[]::new), "UNKNOWN");

@@ -11,14 +11,17 @@ import java.security.interfaces.RSAPublicKey;
 import java.util.List;
 import java.util.Optional;
 
-/// Reads the root that a user gives to a swarm; each method throws [ApiRefusal] if nodes could not use it.
+/// Parses and validates a root CA that a user supplies for a swarm. Each method throws [ApiRefusal] if nodes could
+/// not use the root.
 public final class UserRootCas {
     private static final int RSA_BITS_MIN = 2048;
     private static final int CURVE_BITS_MIN = 256;
 
     private UserRootCas() {}
 
-    /// @return empty without a key, which only an external CA has then
+    /// Parses and validates a root certificate and private key in PEM.
+    ///
+    /// @return the CA; empty if `key` is empty, which means that only an external CA has the key
     public static Optional<CertificateAuthority> parseCa(String certificate, String key) {
         if (key.isEmpty()) {
             return Optional.empty();
@@ -35,7 +38,7 @@ public final class UserRootCas {
         }
     }
 
-    /// Reads a root certificate that comes without its key.
+    /// Parses and validates exactly one root certificate in PEM that is supplied without a private key.
     public static X509Certificate parseCertificate(String certificate) {
         try {
             List<X509Certificate> found = Pem.certificates(certificate);
@@ -60,7 +63,8 @@ public final class UserRootCas {
         }
     }
 
-    /// The limits are swarmkit's.
+    /// Rejects a key unless RSA with at least 2048 bits, or ECDSA with at least 256 bits. The limits follow
+    /// swarmkit.
     private static void checkStrength(PublicKey key) {
         boolean isStrong = switch (key) {
             case RSAPublicKey rsa -> rsa.getModulus().bitLength() >= RSA_BITS_MIN;

@@ -1,7 +1,8 @@
-/// The swarm's certificates: its authority, join tokens, and each node's key and certificate. Start at [Identity]
-/// for a node, [CertificateAuthority] for the swarm.
+/// Implements the swarm's PKI: the CA, join tokens, and each node's key and certificate. Start at [Identity] for a
+/// node, and at [CertificateAuthority] for the swarm.
 ///
-/// **Invariant:** does not decide who may join or with which role; a private key never leaves its node.
+/// **Invariant:** this package does not decide who may join or with which role; a node's private key never leaves
+/// the node.
 @NullMarked
 package io.panal.consensus.identity;
 

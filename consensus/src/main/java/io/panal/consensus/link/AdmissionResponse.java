@@ -3,18 +3,24 @@ package io.panal.consensus.link;
 import java.io.DataInputStream;
 import java.io.IOException;
 
-/// Encodes the answer to a request for a certificate or for membership in the log.
+/// The wire response to a request for a certificate or for membership in the Raft log.
 sealed interface AdmissionResponse {
-    /// @param chain the certificate, or the other requested data
-    /// @param roots roots to trust
+    /// Grants the request for a certificate or for Raft membership.
+    ///
+    /// @param chain the certificate chain as PEM, or the other requested data
+    /// @param roots the root certificates to trust, as PEM
     record Granted(String chain, String roots) implements AdmissionResponse {}
 
+    /// Rejects the request finally, with an error message for the user.
     record Refused(String reason) implements AdmissionResponse {}
 
+    /// Redirects the caller to the leader's `host:port`.
     record Elsewhere(String address) implements AdmissionResponse {}
 
+    /// Reports a temporary failure, after which the caller should retry.
     record Later(String reason) implements AdmissionResponse {}
 
+    /// Serializes the response as a type byte followed by the fields.
     default byte[] encode() {
         return LinkProtocol.serialize(out -> {
             switch (this) {
@@ -39,6 +45,9 @@ sealed interface AdmissionResponse {
         });
     }
 
+    /// Parses a response that [#encode] has serialized.
+    ///
+    /// @throws IOException if the response is truncated or has an unknown type
     static AdmissionResponse decode(byte[] encoded) throws IOException {
         DataInputStream in = LinkProtocol.reader(encoded);
         int kind = in.readUnsignedByte();

@@ -3,28 +3,28 @@ package io.panal.consensus.link;
 import java.io.IOException;
 import java.util.Optional;
 
-/// Messages in both directions between two nodes, with blocking methods for virtual threads.
+/// A bidirectional stream of messages between two nodes, with blocking methods for virtual threads.
 ///
-/// One thread may read while another writes.
+/// One thread may read while another thread writes.
 public interface ByteStream extends AutoCloseable {
-    /// Waits for the next message; empty after the peer has ended its side.
+    /// Blocks until the next message arrives. Returns empty after the peer has half-closed the stream.
     ///
     /// @throws IOException if the stream was aborted or the connection broke
     Optional<byte[]> receive() throws IOException, InterruptedException;
 
-    /// Sends a message; waits while the peer does not read.
+    /// Sends a message to the peer, and blocks while the peer does not read (backpressure).
     void send(byte[] message) throws IOException, InterruptedException;
 
-    /// Ends this direction; the other one stays open.
+    /// Half-closes the stream: no more messages can be sent, but receiving continues.
     void end();
 
-    /// Aborts both directions.
+    /// Aborts the stream in both directions.
     ///
-    /// @param reason reason for the peer
+    /// @param reason the error message for the peer
     void abort(String reason);
 
-    /// Ends this side if the peer has ended its own, and otherwise aborts the stream: a peer that still waits
-    /// must not take half of something for the whole.
+    /// Ends the stream normally if the peer has already half-closed, and otherwise aborts the stream, so that a
+    /// waiting peer cannot mistake truncated data for complete data.
     @Override
     void close();
 }

@@ -7,8 +7,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 
-/// Passes byte arrays through gRPC unchanged, for both ends of a link: the client uses ordinary gRPC, the server the
-/// copy of gRPC that Ratis contains under its own package names.
+/// Passes byte arrays through gRPC unchanged. Implements two interfaces, because the client uses ordinary gRPC and
+/// the server uses the shaded copy of gRPC in Ratis.
 final class BytesMarshaller
         implements MethodDescriptor.Marshaller<byte[]>,
                 org.apache.ratis.thirdparty.io.grpc.MethodDescriptor.Marshaller<byte[]> {
@@ -29,6 +29,7 @@ final class BytesMarshaller
         }
     }
 
+    /// An input stream over a message's bytes that reports the exact length to both copies of gRPC.
     private static final class KnownLengthStream extends ByteArrayInputStream
             implements KnownLength, org.apache.ratis.thirdparty.io.grpc.KnownLength {
         KnownLengthStream(byte[] content) {

@@ -14,17 +14,19 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
-/// Checks who may make which call on the managers' port, using the cluster's present state: a removed node's
+/// Authorizes each gRPC call on the managers' port against the current cluster state, because a removed node's
 /// certificate stays valid for months.
 ///
-/// Calls that are not listed here are refused. `SharedPort` checks the log's own calls.
+/// Calls that are not listed here are rejected. `SharedPort` authorizes the calls of the Raft log.
 final class CallAuthorization implements ServerInterceptor {
+    /// The gRPC context key under which handlers find the caller of an authorized call.
     static final Context.Key<Caller> CALLER = Context.key("caller");
 
     private static final String RAFT_SERVICE_PREFIX = "ratis.";
     private static final String DOCKER_JOIN_REJECTION =
             "this is a swarm of Panal, which Docker's daemon cannot join, because their nodes speak different protocols:"
                     + " install Panal on this host, and run docker -H unix:///run/panal/docker.sock swarm join";
+    /// The callers that each gRPC method allows, by method name.
     private static final Map<String, Audience> AUDIENCES = Map.of(
             LinkProtocol.ROOTS, Audience.ANYBODY,
             LinkProtocol.ENROLL, Audience.ANYBODY,
@@ -39,13 +41,15 @@ final class CallAuthorization implements ServerInterceptor {
 
     private final ManagerServices services;
 
+    /// The group of callers that may invoke a gRPC method.
     private enum Audience {
         ANYBODY,
-        /// Nodes in the state.
+        /// Allows any node that exists in the cluster state.
         NODES,
-        /// Managers in the state.
+        /// Allows the nodes that are managers both by certificate and in the cluster state.
         MANAGERS,
-        /// Nodes with a manager's certificate: former managers may learn that they are no longer managers.
+        /// Allows any node with a manager's certificate, so that a demoted or removed manager can find out
+        /// about the change.
         MANAGERS_ONCE,
         NOBODY
     }
@@ -54,7 +58,8 @@ final class CallAuthorization implements ServerInterceptor {
         this.services = services;
     }
 
-    /// Whether the state contains no such node; calls of strangers have the lowest priority.
+    /// Returns whether the caller has no certificate or is missing from the cluster state. Such calls have the
+    /// lowest priority.
     boolean isUntrusted(Caller caller) {
         return caller.name().flatMap(peer -> services.roleOf(peer.nodeId())).isEmpty();
     }
@@ -83,9 +88,8 @@ final class CallAuthorization implements ServerInterceptor {
                 Contexts.interceptCall(known, call, headers, next), call, () -> findRejection(audience, caller.name()));
     }
 
-    /// Checks the caller again before each message and before the call is carried out, because its node may
-    /// have been
-    /// removed since the call began.
+    /// Authorizes the caller again before each message and before the call is executed, because the caller's node
+    /// may have been removed since the call began.
     private static final class ReauthorizingListener<Q> extends SimpleForwardingServerCallListener<Q> {
         private final ServerCall<Q, ?> call;
         private final Supplier<Optional<Status>> refusal;
@@ -97,6 +101,7 @@ final class CallAuthorization implements ServerInterceptor {
             this.refusal = refusal;
         }
 
+        /// Returns whether the caller is still authorized, and closes the call on the first rejection.
         private boolean reauthorize() {
             Optional<Status> reason = refused ? Optional.empty() : refusal.get();
             if (reason.isPresent()) {
@@ -138,6 +143,8 @@ final class CallAuthorization implements ServerInterceptor {
         }
     }
 
+    /// Returns the gRPC status with which to reject the call, or empty if the caller belongs to the allowed
+    /// audience.
     private Optional<Status> findRejection(Audience allowed, Optional<NodeName> caller) {
         if (allowed == Audience.NOBODY) {
             return Optional.of(permissionDenied("nobody may make this call"));
@@ -164,7 +171,10 @@ final class CallAuthorization implements ServerInterceptor {
                 : Optional.empty();
     }
 
-    /// Only the leader's state is the newest: another manager may not know a new node yet.
+    /// Returns the status for a caller that the local cluster state does not confirm: final on the leader,
+    /// retryable on a follower.
+    ///
+    /// Only the leader's state is current; a follower's state may still lack a new node.
     private Status unknownNodeStatus(String reason) {
         return services.isLeading()
                 ? permissionDenied(reason)

@@ -7,9 +7,10 @@ import java.util.Optional;
 import org.apache.ratis.thirdparty.io.grpc.Grpc;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 
-/// The node that makes a call to a manager.
+/// The client of a gRPC call to a manager.
 ///
-/// @param name the caller's name from its certificate; empty if it sent none
+/// @param name the name in the client's certificate; empty if the client sent no certificate
+/// @param remoteAddress the client's IP address
 record Caller(Optional<NodeName> name, String remoteAddress) {
     static Caller of(ServerCall<?, ?> call) {
         var attributes = call.getAttributes();

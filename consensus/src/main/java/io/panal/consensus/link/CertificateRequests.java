@@ -18,53 +18,62 @@ import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/// Requests a node's certificates: the first one with a join token, later ones with the present certificate.
+/// Requests a node's certificates from a manager: the first certificate with a join token, and renewals with the
+/// current certificate.
 public final class CertificateRequests {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration RETRY_DELAY = Duration.ofMillis(300);
 
     private CertificateRequests() {}
 
-    /// The result of a request.
+    /// The result of a node's request for a first or a renewed certificate.
     public sealed interface CertificateResult {
+        /// The manager has issued the certificate, which is part of the node's new credentials.
         record Admitted(Credentials credentials) implements CertificateResult {}
 
-        /// @param reason reason for the user
+        /// The manager has rejected the certificate request.
+        ///
+        /// @param reason the error message for the user
         record Refused(String reason) implements CertificateResult {}
 
-        /// The manager's root is not the token's, so it belongs to another swarm. It has not got the token.
+        /// The manager belongs to another swarm, because no root certificate matches the join token. The token
+        /// was not sent.
         record OtherSwarm() implements CertificateResult {}
 
-        /// A server of gRPC without Panal's services answered, as Docker's managers do. It has not got the
-        /// token.
+        /// The address belongs to a gRPC server without Panal's services, such as a Docker manager. The join
+        /// token was not sent.
         record OtherProgram() implements CertificateResult {}
 
-        /// No manager answered within the limit; the caller may try again.
+        /// No manager decided on the certificate request before the timeout; the caller may retry.
         ///
+        /// @param reason the description of the last attempt's failure
         /// @param isPortClosed whether the host refused the last connection
         record TimedOut(String reason, boolean isPortClosed) implements CertificateResult {}
     }
 
-    /// Asks a manager, and the leader that it names, to admit this node.
+    /// Requests a new node's first certificate from a manager, following redirects to the leader.
     ///
-    /// Fetches the swarm's root without verification and compares it with the token's digest; only then sends the
-    /// token.
+    /// Fetches the swarm's root certificate without verification, and sends the token only if the root matches the
+    /// token's digest.
     ///
-    /// @param manager `host:port`
-    /// @param key key for this attempt; repeating a request with the same key gives the same node
-    /// @param nodeDescription this node's description; core defines its format
+    /// @param manager the manager's `host:port`
+    /// @param key the key of this attempt; a retry with the same key is idempotent and yields the same node
+    /// @param nodeDescription the description of this node, in a format that `core` defines
     public static CertificateResult join(String manager, KeyPair key, JoinToken token, String nodeDescription, Duration timeout)
             throws InterruptedException {
         return enroll(manager, key, token, List.of(nodeDescription), timeout);
     }
 
-    /// Like [#join], for a node that proves with its key and its certificate, which may have expired, who it was.
+    /// Requests a certificate like [#join], but for the node's previous identity. The previous key and certificate
+    /// are the proof; the certificate may have expired.
     public static CertificateResult rejoin(String manager, Credentials previous, JoinToken token, Duration timeout)
             throws InterruptedException {
         var key = new KeyPair(previous.certificate().getPublicKey(), previous.key());
         return enroll(manager, key, token, List.of("", previous.chainText()), timeout);
     }
 
+    /// Verifies the manager's root against the join token, then sends the token, a CSR and the extra fields to
+    /// obtain a certificate.
     private static CertificateResult enroll(String manager, KeyPair key, JoinToken token, List<String> fields, Duration limit)
             throws InterruptedException {
         byte[] request = LinkProtocol.serialize(out -> {
@@ -85,7 +94,8 @@ public final class CertificateRequests {
         });
     }
 
-    /// Requests this node's next certificate, perhaps with another role.
+    /// Requests a certificate for a new key, authenticated by the node's current certificate. The new certificate
+    /// may state another role.
     public static CertificateResult renew(String manager, Identity identity, Duration timeout) throws InterruptedException {
         KeyPair key = SigningRequest.newKey();
         byte[] request = LinkProtocol.serialize(out -> LinkProtocol.writeText(out, SigningRequest.createPem(key)));
@@ -97,20 +107,25 @@ public final class CertificateRequests {
                         callAndShutDown(LinkClient.channel(address, identity), LinkProtocol.RENEW, request)));
     }
 
+    /// Downloads a manager's root certificates, and returns the root that matches the join token, if any.
     private static Optional<X509Certificate> fetchPinnedRoot(String address, JoinToken token) throws IOException {
         byte[] response = callAndShutDown(LinkClient.channel(address, PinnedTrust.trustAnyServer()), LinkProtocol.ROOTS, new byte[0]);
         List<X509Certificate> roots = Pem.certificates(LinkProtocol.readText(LinkProtocol.reader(response)));
         return roots.stream().filter(token::pins).findFirst();
     }
 
+    /// Signals that none of a manager's root certificates matches the join token.
     private static final class RootMismatchException extends IOException {
         private static final long serialVersionUID = 1;
     }
 
+    /// A single attempt to obtain a certificate from a manager.
     private interface CertificateCall {
+        /// Sends the certificate request to the manager at `host:port`, and returns the response.
         AdmissionResponse sendTo(String address) throws IOException;
     }
 
+    /// Retries a certificate request until a final response or the timeout, following redirects to the leader.
     private static CertificateResult requestWithRetries(String manager, Duration timeout, KeyPair key, CertificateCall call) throws InterruptedException {
         Deadline deadline = Deadline.after(timeout);
         String address = manager;

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// The node's end of a stream.
+/// The node's end of a [ByteStream], on top of a blocking gRPC client call.
 final class ClientStream implements ByteStream {
     private final BlockingClientCall<byte[], byte[]> call;
     private final ReentrantLock sendLock = new ReentrantLock();

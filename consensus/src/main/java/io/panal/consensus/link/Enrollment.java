@@ -10,35 +10,39 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 
-/// Decides which nodes get a certificate; the caller issues it.
+/// Decides which nodes get a certificate; the caller issues the certificate.
 ///
-/// Called on its own virtual thread: it may wait until the decision is committed.
+/// Each call has its own virtual thread, and may block until the decision is committed.
 public interface Enrollment {
-    /// The trusted roots for joining nodes, beginning with the one in the join tokens.
+    /// Returns the root CA certificates for joining nodes to trust, beginning with the root that the join tokens
+    /// pin.
     List<X509Certificate> roots();
 
-    /// Checks a token before anything else of the request is read; empty if the token is valid.
+    /// Validates a join token before the rest of the request is parsed. Returns the verdict that ends the request,
+    /// or empty if the token is valid.
     ///
-    /// Called for unauthenticated requests, so it must be fast and take constant time.
+    /// Runs for unauthenticated requests, so the check must be fast and take constant time.
     Optional<Verdict> validateToken(String token);
 
-    /// Admits a node without a certificate; [#validateToken] has accepted its token.
+    /// Decides whether to admit a joining node, whose token [#validateToken] has already accepted.
     Verdict enroll(Applicant applicant);
 
-    /// Decides about a node's next certificate; its role may have changed.
+    /// Decides whether to renew a node's certificate. The node's role may have changed since the last certificate.
     Verdict renew(NodeName peer);
 
-    /// A node that asks to join.
+    /// A node that requests to join the swarm.
     ///
-    /// @param key key of this attempt; the same key means the same node
-    /// @param token the token as it was sent
-    /// @param arrival the node's description; core defines its format
-    /// @param remoteAddress the peer's IP address as this manager sees it
-    /// @param previous the unchecked certificates of a node that wants to return as itself; else empty
+    /// @param key the public key of this attempt; the same key means the same node
+    /// @param token the join token as sent
+    /// @param arrival the node's description, in a format that `core` defines
+    /// @param remoteAddress the peer's IP address as seen by this manager
+    /// @param previous the unverified certificate chain of a node that rejoins under its previous identity;
+    ///     otherwise empty
     record Applicant(
             PublicKey key, String token, String arrival, String remoteAddress, List<X509Certificate> previous) {
 
-        /// The name that a root has once certified for this key, whatever the dates. The request proves the key.
+        /// Returns the node name that one of the roots previously certified for this key, ignoring validity
+        /// dates; empty if there is no such certificate. The CSR proves possession of the key.
         public Optional<NodeName> previousName(List<X509Certificate> roots) {
             return previous.stream()
                     .findFirst()
@@ -48,12 +52,12 @@ public interface Enrollment {
         }
     }
 
-    /// The decision.
+    /// A manager's decision on a node's certificate request.
     sealed interface Verdict {
-        /// The node gets a certificate.
+        /// Approves the request: the swarm's own CA is to sign the node's certificate.
         ///
-        /// @param validity the validity from now
-        /// @param trusted roots that the node must trust from now on
+        /// @param validity the certificate's lifetime from now
+        /// @param trusted the roots that the node must trust from now on
         record Admitted(CertificateAuthority ca, NodeName name, Duration validity, List<X509Certificate> trusted)
                 implements Verdict {
             public Admitted {
@@ -61,12 +65,15 @@ public interface Enrollment {
             }
         }
 
-        /// An external CA must sign first.
+        /// Delegates the signing of the node's certificate to an external CA.
         ///
-        /// @param signing receives the node's request as PEM and its key, may take seconds, and decides
+        /// @param signing the callback that takes the node's CSR as PEM and the public key, and returns the
+        ///     final verdict; may block for seconds
         record Delegated(BiFunction<String, PublicKey, Verdict> signing) implements Verdict {}
 
-        /// The node gets the certificate that an external CA has signed.
+        /// Approves the request with a certificate chain that an external CA has signed.
+        ///
+        /// @param trusted the roots that the node must trust from now on
         record Signed(List<X509Certificate> chain, List<X509Certificate> trusted) implements Verdict {
             public Signed {
                 chain = List.copyOf(chain);
@@ -74,15 +81,17 @@ public interface Enrollment {
             }
         }
 
-        /// @param reason reason for the user
+        /// Rejects the certificate request.
+        ///
+        /// @param reason the error message for the user
         record Refused(String reason) implements Verdict {}
 
-        /// Another manager leads.
+        /// Redirects the node to the leader.
         ///
-        /// @param address its `host:port`
+        /// @param address the leader's `host:port`
         record Redirect(String address) implements Verdict {}
 
-        /// No decision is possible now, because there is no leader; the node asks again.
+        /// Makes the node retry, because no decision is possible without a leader.
         record RetryLater(String reason) implements Verdict {}
     }
 }

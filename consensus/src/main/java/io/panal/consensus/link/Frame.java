@@ -3,22 +3,24 @@ package io.panal.consensus.link;
 import java.io.IOException;
 import java.util.Arrays;
 
-/// A frame from the manager on a session: a message, or an instruction of the link itself.
+/// A frame that a manager sends on a node's session: an application message, or a control frame of the link.
 sealed interface Frame {
-    /// The manager has accepted the session; messages follow.
+    /// Confirms that the manager has accepted the session; messages follow.
     record Welcome() implements Frame {}
 
-    /// Connect to this manager, or to any if the address is empty.
+    /// Redirects the node to the manager at the address, or to any manager if the address is empty.
     record GoTo(String address, String reason) implements Frame {}
 
-    /// Open a stream with this number. The request is the manager's first message.
+    /// Requests that the node open a stream with the given ID. The manager then sends the request as the stream's
+    /// first message.
     record Open(String stream, String kind) implements Frame {}
 
-    /// The manager has given up this stream. The stream's own end waits behind the messages that the node has not
-    /// read, and gRPC lets only a client cancel a call.
+    /// Notifies the node that the manager has cancelled a stream.
+    ///
+    /// The stream's own end marker would queue behind unread messages, and gRPC lets only a client cancel a call.
     record Cancel(String stream) implements Frame {}
 
-    /// A message for the node.
+    /// Wraps an application message for the node, as opaque bytes.
     final class Message implements Frame {
         private final byte[] content;
 
@@ -31,6 +33,7 @@ sealed interface Frame {
         }
     }
 
+    /// Serializes the frame as a type byte followed by the fields.
     default byte[] encode() {
         return LinkProtocol.serialize(out -> {
             switch (this) {
@@ -57,6 +60,9 @@ sealed interface Frame {
         });
     }
 
+    /// Parses a frame that [#encode] has serialized.
+    ///
+    /// @throws IOException if the frame is truncated or has an unknown type
     static Frame decode(byte[] encoded) throws IOException {
         var in = LinkProtocol.reader(encoded);
         int kind = in.readUnsignedByte();

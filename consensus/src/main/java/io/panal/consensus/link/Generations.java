@@ -6,10 +6,13 @@ import java.util.Optional;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
-/// Informs managers that the swarm was recreated without them. They believe only a statement that the swarm's root
-/// has signed; every member of the log has its key. If only an external CA has it, another key in the log stands in.
+/// Signs and verifies the swarm's generation number, by which a manager detects that the swarm was recreated
+/// without that manager.
+///
+/// A manager trusts only a statement signed by the swarm's root CA, whose key every member of the Raft log has. If
+/// only an external CA has the root key, a substitute key from the log signs.
 public final class Generations {
-    /// There is no former generation, so nobody needs a proof.
+    /// The generation of a swarm that was never recreated. No previous generation exists, so no proof is needed.
     private static final long FIRST_GENERATION = 1;
 
     private final Identity identity;
@@ -18,6 +21,7 @@ public final class Generations {
     private final LongConsumer onSuperseded;
     private volatile Optional<CachedProof> cachedProof = Optional.empty();
 
+    /// A cached signature over a generation number, with the CA that signed.
     private static final class CachedProof {
         private final CertificateAuthority root;
         private final long generation;
@@ -30,10 +34,12 @@ public final class Generations {
         }
     }
 
-    /// @param root root that every node trusts, the same object while it stays the same; empty while the state
-    ///   lacks it or its key
-    /// @param substituteSigner the key that signs instead; empty if the swarm has the root's key
-    /// @param onSuperseded receives the generation that was created without this manager; must not block
+    /// Creates the signer and verifier of generation numbers for this manager.
+    ///
+    /// @param root the root CA that every node trusts, as the same instance while unchanged; empty while the state
+    ///     lacks the root or its key
+    /// @param substituteSigner the key that signs instead; empty if the swarm has the root key
+    /// @param onSuperseded the callback for a generation that was created without this manager; must not block
     public Generations(
             Identity identity,
             Supplier<Optional<CertificateAuthority>> root,
@@ -45,15 +51,16 @@ public final class Generations {
         this.onSuperseded = onSuperseded;
     }
 
+    /// Returns the string that is signed to prove a generation of this cluster.
     private String statement(long generation) {
         return "panal swarm generation %d of %s"
                 .formatted(generation, identity.name().clusterId());
     }
 
-    /// Returns the signed statement about this manager's generation; empty if there is no root, and for the first
-    /// generation.
+    /// Returns the signature that proves this manager's generation. The array is empty for the first generation,
+    /// and if no signing key exists.
     ///
-    /// Created once for each generation and root.
+    /// The signature is cached until the generation or the root changes.
     byte[] proof(long generation) {
         Optional<CertificateAuthority> signer =
                 generation == FIRST_GENERATION ? Optional.empty() : root.get().or(substituteSigner);
@@ -70,9 +77,10 @@ public final class Generations {
         return proof;
     }
 
-    /// Handles another manager's statement about its generation.
+    /// Verifies the generation that another manager claims, and runs the callback if that generation supersedes
+    /// the local generation.
     ///
-    /// @return whether its generation is proven and newer than this manager's, which then has to stop
+    /// @return whether the peer's generation is proven and newer, in which case this manager must stop
     boolean detectNewerGeneration(long generation, long peerGeneration, byte[] proof) {
         if (peerGeneration <= generation || !hasValidSignature(statement(peerGeneration), proof)) {
             return false;

@@ -26,7 +26,8 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 import org.jspecify.annotations.Nullable;
 
-/// Answers the calls to a manager that consist of one request and one response.
+/// Handles the unary gRPC calls to a manager: enrollment, certificate renewal, forwarded requests and Raft
+/// membership.
 final class LinkCalls {
     private static final Duration DEFAULT_FORWARD_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration READ_BARRIER_TIMEOUT = Duration.ofSeconds(10);
@@ -36,7 +37,7 @@ final class LinkCalls {
     private final ManagerServices services;
     private final Generations generations;
     private final ManagerLinks managers;
-    /// Only one thread checks keys and signs certificates, so that many requests cannot use all processors.
+    /// Lets only one thread verify keys and sign certificates, so that many requests cannot occupy all CPUs.
     private final ReentrantLock signingLock = new ReentrantLock();
 
     private volatile @Nullable Consensus consensus;
@@ -48,10 +49,12 @@ final class LinkCalls {
         this.managers = managers;
     }
 
+    /// Sets the local Raft member. Until then, calls about the Raft log fail as not ready.
     void serve(Consensus member) {
         consensus = member;
     }
 
+    /// Returns the serialized response with the swarm's root CA certificates as PEM.
     byte[] roots() {
         List<X509Certificate> roots = enrollment.roots();
         if (roots.isEmpty()) {
@@ -60,7 +63,10 @@ final class LinkCalls {
         return LinkProtocol.serialize(out -> LinkProtocol.writeText(out, Pem.text(roots)));
     }
 
-    /// Returns the refusal for a malformed request or a wrong token; empty if the request may continue.
+    /// Validates the size and the token of a join request. Returns the serialized rejection, or empty if the
+    /// request may proceed.
+    ///
+    /// @throws IOException if the request is malformed or too large
     Optional<byte[]> validateJoinRequest(byte[] request) throws IOException {
         if (request.length > ENROLMENT_BYTES_MAX) {
             throw new IOException("a request to join may have at most %d KiB".formatted(ENROLMENT_BYTES_MAX >> 10));
@@ -70,9 +76,10 @@ final class LinkCalls {
                 .map(verdict -> toResponse(verdict).encode());
     }
 
-    /// Enrolls a node whose request [#validateJoinRequest] has accepted.
+    /// Enrolls a joining node whose request [#validateJoinRequest] has accepted, and returns the serialized
+    /// response.
     ///
-    /// A follower asks the leader itself, because the leader's firewall admits only nodes.
+    /// A follower relays the request to the leader, because the leader's firewall admits only nodes of the swarm.
     byte[] enroll(Caller caller, byte[] request) throws IOException {
         AdmissionResponse issued = processJoinRequest(caller.remoteAddress(), request);
         if (issued instanceof AdmissionResponse.Elsewhere(String leader)) {
@@ -86,7 +93,8 @@ final class LinkCalls {
         return issued.encode();
     }
 
-    /// Enrolls a node that has asked another manager.
+    /// Validates and processes a join request that another manager has relayed, and returns the serialized
+    /// response.
     byte[] enrollRelayed(byte[] relayed) throws IOException {
         DataInputStream in = LinkProtocol.reader(relayed);
         String address = LinkProtocol.readText(in);
@@ -109,6 +117,7 @@ final class LinkCalls {
                 .orElseGet(() -> new AdmissionResponse.Refused("the certificate request cannot be read"));
     }
 
+    /// Handles a node's request to renew its certificate, and returns the serialized response.
     byte[] renew(NodeName peer, byte[] request) throws IOException {
         String text = LinkProtocol.readText(LinkProtocol.reader(request));
         return parseSigningRequest(text)
@@ -135,6 +144,8 @@ final class LinkCalls {
         }
     }
 
+    /// Converts a verdict to the response, and has the swarm's CA or the external CA sign the certificate if the
+    /// verdict approves.
     private AdmissionResponse issue(Enrollment.Verdict verdict, SigningRequest key, String request) {
         if (verdict instanceof Enrollment.Verdict.Delegated delegated) {
             return toResponse(delegated.signing().apply(request, key.publicKey()));
@@ -160,6 +171,8 @@ final class LinkCalls {
         };
     }
 
+    /// Executes a request that another manager has forwarded. Returns the framed response, or no bytes if this
+    /// manager is not the leader.
     byte[] forward(NodeName peer, byte[] request) {
         Deadline deadline = Context.current().getDeadline();
         Duration left = deadline == null
@@ -169,8 +182,10 @@ final class LinkCalls {
         return response.map(LinkProtocol::dataFrame).orElse(new byte[0]);
     }
 
-    /// Only the leader sends the data keys, after the other members have confirmed its leadership: a disconnected
-    /// manager's state may still contain managers that were removed.
+    /// Responds to a joining manager with the information needed to join the Raft log, including the data keys.
+    ///
+    /// Only the leader sends the keys, after the other members have confirmed the leadership: a partitioned
+    /// manager's state may still contain removed managers.
     byte[] introduce(NodeName peer, byte[] request) throws IOException, InterruptedException {
         Consensus member = requireConsensus();
         if (!member.isLeader()) {
@@ -188,6 +203,7 @@ final class LinkCalls {
         return new AdmissionResponse.Granted(introduction, "").encode();
     }
 
+    /// Handles a manager's request to become a voting Raft member, and returns the serialized response.
     byte[] join(NodeName peer, byte[] request) throws IOException, InterruptedException {
         DataInputStream in = LinkProtocol.reader(request);
         var joiner = new Member(LinkProtocol.readText(in), LinkProtocol.readText(in));
@@ -212,7 +228,11 @@ final class LinkCalls {
                 .orElse(new AdmissionResponse.Later("the swarm has no leader at the moment"));
     }
 
-    /// Tells a former or future manager only this swarm's generation and that it is not a member.
+    /// Records the address that another manager announces, and responds with the generation, the members and their
+    /// addresses.
+    ///
+    /// A caller that is no longer or not yet a manager receives only the generation, and a member list that
+    /// excludes the caller.
     byte[] announce(NodeName peer, byte[] request) throws IOException {
         Consensus member = requireConsensus();
         DataInputStream in = LinkProtocol.reader(request);
@@ -238,12 +258,15 @@ final class LinkCalls {
         });
     }
 
-    /// Reveals only that the caller is not among the members.
+    /// Reduces the member list to this manager, which reveals only that the caller is not a member.
     private static MemberSet redactMembers(Consensus member, MemberSet whole) {
         return new MemberSet(whole.index(), List.of(member.self().id()));
     }
 
-    /// After a restart the log's members are known before the state is loaded; without them no leader could be
+    /// Returns whether a node is a manager in the cluster state. For an unknown node, a follower falls back to the
+    /// Raft membership.
+    ///
+    /// After a restart the members are known before the state is loaded; without the fallback no leader could be
     /// elected.
     private boolean isManager(Consensus member, String nodeId) {
         return services.roleOf(nodeId)

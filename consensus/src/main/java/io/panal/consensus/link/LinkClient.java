@@ -30,33 +30,36 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/// The client's end of links: gRPC channels and calls with plain bytes.
+/// Opens gRPC channels to managers, and makes calls whose messages are plain bytes.
 final class LinkClient {
-    // Enough for one lost packet; a machine that is down never answers.
+    // Allows for one lost packet; a machine that is down never responds.
     private static final int CONNECT_TIMEOUT_MILLIS = 2500;
-    /// After two silent seconds the manager's kernel is probed every second; it answers even if its processes are
-    /// busy.
+    /// The idle time after which TCP keep-alive probes the manager every second. The manager's kernel responds
+    /// even if the processes are busy.
     private static final int TCP_KEEPALIVE_IDLE_SECONDS = 2;
-    /// A manager whose kernel is silent for so long has lost power or network, and another may lead by now.
+    /// The time without a TCP acknowledgement after which the connection is dropped. Such a manager has lost power
+    /// or network, and another manager may lead by now.
     private static final int TCP_USER_TIMEOUT_MILLIS = 4000;
 
-    /// gRPC's own loops end soon after the last channel. A slow reader of a broken stream still needs them to
-    /// learn of the break: without them it gets an unchecked exception, or may wait for ever.
+    /// The permanent Netty event loops of all channels.
+    ///
+    /// gRPC's default loops stop soon after the last channel. A slow reader of a broken stream still needs the
+    /// loops to detect the break, and would otherwise get an unchecked exception or block forever.
     private static final EventLoopGroup EVENT_LOOPS =
             new MultiThreadIoEventLoopGroup(new DefaultThreadFactory("link", true), EpollIoHandler.newFactory());
 
     private LinkClient() {}
 
-    /// The state of a connection.
+    /// The outcome of waiting for a gRPC channel to connect.
     enum Connected {
         YES,
-        /// It is being opened.
+        /// The connection is still being opened.
         NOT_YET,
-        /// It failed, and nothing was sent.
+        /// The connection has failed, and nothing was sent.
         NO
     }
 
-    /// Waits until the connection is open or has failed.
+    /// Blocks until the channel has connected, has failed, or the timeout has expired.
     static Connected awaitConnection(ManagedChannel channel, Duration timeout) throws InterruptedException {
         Deadline deadline = Deadline.after(timeout);
         ConnectivityState state = channel.getState(true);
@@ -71,13 +74,14 @@ final class LinkClient {
         return state == ConnectivityState.READY ? Connected.YES : Connected.NO;
     }
 
-    /// Opens a channel with this node's certificate that accepts only managers of its swarm.
+    /// Opens a mutual TLS channel that presents this node's certificate and accepts only managers of the same
+    /// swarm.
     static ManagedChannel channel(String address, Identity identity) {
         return channel(
                 address, GrpcSslContexts.forClient().keyManager(identity.keyManager()).trustManager(identity.trustManagersOnly()));
     }
 
-    /// Opens a channel for a node without a certificate.
+    /// Opens a TLS channel without a client certificate, for a node that has not joined yet.
     static ManagedChannel channel(String address, X509ExtendedTrustManager trust) {
         return channel(address, GrpcSslContexts.forClient().trustManager(trust));
     }
@@ -106,12 +110,16 @@ final class LinkClient {
         }
     }
 
-    /// @param address `host:port`; the brackets of an IPv6 host must be escaped in a path (RFC 3986, 3.3)
+    /// Returns the gRPC target URI for an address. The brackets of an IPv6 host must be escaped in a path (RFC
+    /// 3986, 3.3).
+    ///
+    /// @param address the `host:port` to connect to
     private static String target(String address) {
         return "dns:///" + address.replace("[", "%5B").replace("]", "%5D");
     }
 
-    /// A response with the name in the server's certificate, because the address does not prove the identity.
+    /// A unary call's response with the name in the server's certificate, because the address does not prove the
+    /// server's identity.
     static final class Response {
         private final Optional<NodeName> serverName;
         private final byte[] content;
@@ -134,6 +142,7 @@ final class LinkClient {
         return callWithServerName(channel, name, request, limit).content();
     }
 
+    /// Makes a blocking unary call, and returns the response together with the name in the server's certificate.
     static Response callWithServerName(Channel channel, String name, byte[] request, Duration limit) throws IOException {
         var options = CallOptions.DEFAULT.withDeadlineAfter(limit.toMillis(), TimeUnit.MILLISECONDS);
         ClientCall<byte[], byte[]> call = channel.newCall(method(name, MethodDescriptor.MethodType.UNARY), options);
@@ -159,7 +168,7 @@ final class LinkClient {
                 .build();
     }
 
-    /// Reads the response to a forwarded request; empty if that manager does not lead.
+    /// Unwraps the response to a forwarded request. Returns empty if the called manager is not the leader.
     static Optional<byte[]> decodeForwardResponse(byte[] response) {
         return response.length == 0 ? Optional.empty() : Optional.of(LinkProtocol.frameContent(response));
     }

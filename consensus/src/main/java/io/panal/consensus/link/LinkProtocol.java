@@ -13,42 +13,44 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/// Names, limits and frames of the protocol between nodes. Core defines the contents of messages.
+/// Defines the gRPC method names, limits and framing of the protocol between nodes. The module `core` defines the
+/// content of messages.
 final class LinkProtocol {
     static final String SERVICE = "panal.Link";
-    /// What a joining dockerd asks for first (swarmkit, `api/ca.proto`).
+    /// The gRPC service that a joining dockerd calls first (swarmkit, `api/ca.proto`).
     static final String SWARMKIT_CA_SERVICE = "docker.swarmkit.v1.CA";
-    /// For callers without a certificate: returns the trusted roots as text.
+    /// The gRPC method that returns the trusted root certificates as PEM. Needs no client certificate.
     static final String ROOTS = "Roots";
-    /// For callers without a certificate: token and certificate request, answered by an [AdmissionResponse].
+    /// The gRPC method that takes a join token and a CSR, and returns an [AdmissionResponse]. Needs no client
+    /// certificate.
     static final String ENROLL = "Enroll";
-    /// For managers: a joining node's address, and its request to [#ENROLL].
+    /// The gRPC method by which a manager passes a joining node's address and [#ENROLL] request to the leader.
     static final String RELAY = "Relay";
-    /// For any node: its next certificate.
+    /// The gRPC method by which any node renews its certificate.
     static final String RENEW = "Renew";
-    /// For any node: its session, in both directions.
+    /// The gRPC method by which any node opens its bidirectional session with a manager.
     static final String SESSION = "Session";
-    /// For any node: a stream that a manager has requested over the session.
+    /// The gRPC method by which any node opens a stream that a manager has requested over the session.
     static final String STREAM = "Stream";
-    /// For managers: a request for the leader.
+    /// The gRPC method by which a manager forwards a request to the leader.
     static final String FORWARD = "Forward";
-    /// For managers: what a node must know before it joins the log.
+    /// The gRPC method by which a new manager fetches the information needed to join the Raft log.
     static final String INTRODUCE = "Introduce";
-    /// For managers: adds the caller to the log's members.
+    /// The gRPC method that adds the calling manager to the members of the Raft log.
     static final String JOIN = "Join";
-    /// For managers: the caller's present address.
+    /// The gRPC method by which a manager sends its current address to another manager.
     static final String ANNOUNCE = "Announce";
 
     static final int MESSAGE_BYTES_MAX = 64 << 20;
     static final Duration KEEP_ALIVE_INTERVAL = Duration.ofSeconds(10);
     static final Duration KEEP_ALIVE_TIMEOUT = Duration.ofSeconds(5);
 
-    /// Ends the manager's side of a stream.
+    /// The frame that half-closes the manager's side of a stream.
     static final byte[] END_FRAME = {1};
 
     private LinkProtocol() {}
 
-    /// Frames a message from the manager's side of a stream.
+    /// Wraps a manager's message in a stream frame, by prepending a zero byte.
     static byte[] dataFrame(byte[] content) {
         var frame = new byte[content.length + 1];
         System.arraycopy(content, 0, frame, 1, content.length);
@@ -63,8 +65,9 @@ final class LinkProtocol {
         return Arrays.copyOfRange(frame, 1, frame.length);
     }
 
-    /// Writes a record to memory, which cannot fail.
+    /// A callback that serializes a message's fields to an in-memory stream, where writing cannot fail.
     interface FieldWriter {
+        /// Writes the message's fields to the stream.
         void writeTo(DataOutputStream out) throws IOException;
     }
 
@@ -113,7 +116,9 @@ final class LinkProtocol {
         }
     }
 
-    /// @return empty if the sender does not know the members
+    /// Parses the list of Raft members that [#writeMembership] has written.
+    ///
+    /// @return empty if the sender has no member list
     static Optional<MemberSet> readMembership(DataInputStream in) throws IOException {
         int count = in.readInt();
         if (count == 0) {

@@ -27,11 +27,10 @@ import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;
 
-/// A manager's services on the port that it shares with the log: enrollment, sessions and streams of nodes, and
-/// requests of managers.
+/// Serves a manager's gRPC methods on the port shared with the Raft log: enrollment, the sessions and streams of
+/// nodes, and the requests of other managers.
 ///
-/// Uses the copy of gRPC that Ratis contains under its own package names, because Ratis opens the port; the protocol
-/// is plain gRPC.
+/// Uses the shaded copy of gRPC in Ratis, because Ratis opens the port; the protocol is plain gRPC.
 public final class LinkServer implements PortServices, AutoCloseable {
     private static final Duration UNTRUSTED_THREAD_IDLE_TIMEOUT = Duration.ofSeconds(10);
 
@@ -41,9 +40,11 @@ public final class LinkServer implements PortServices, AutoCloseable {
     private final NodeConnections connections = new NodeConnections();
     private final Executor threads = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("link-", 0).factory());
-    /// A single thread, so that unauthenticated callers cannot use all processors.
+    /// Runs the calls of untrusted clients on a single thread, so that unauthenticated callers cannot occupy all
+    /// CPUs.
     private final Executor untrustedExecutor = createUntrustedExecutor();
 
+    /// Creates a manager's gRPC services, which accept calls after registration by [#addTo].
     public LinkServer(Enrollment enrollment, ManagerServices services, Generations generations, ManagerLinks managers) {
         sessions = new Sessions(services, threads);
         calls = new LinkCalls(enrollment, services, generations, managers);
@@ -62,16 +63,17 @@ public final class LinkServer implements PortServices, AutoCloseable {
         return pool;
     }
 
-    /// Sets the log's member; requests about the log are refused until then.
+    /// Sets the local Raft member. Until then, requests about the Raft log are rejected.
     public void serve(Consensus consensus) {
         calls.serve(consensus);
     }
 
+    /// Returns the tracker of the nodes' open TCP connections to this manager.
     public NodeConnections connections() {
         return connections;
     }
 
-    /// Ends all sessions, so that the nodes look for another manager. The log closes the port.
+    /// Ends all sessions, so that the nodes reconnect to another manager. The port is closed by the Raft log.
     @Override
     public void close() {
         sessions.close("this manager stops");
@@ -93,7 +95,8 @@ public final class LinkServer implements PortServices, AutoCloseable {
         builder.addService(swarmkitCaStub());
     }
 
-    /// [CallAuthorization] refuses this call with a reason; gRPC would only say that it does not know the method.
+    /// Defines a stub for the first method that a joining dockerd calls, so that [CallAuthorization] can reject
+    /// the call with an explanation. gRPC would only report an unknown method.
     private static ServerServiceDefinition swarmkitCaStub() {
         MethodDescriptor<byte[], byte[]> method = unary(LinkProtocol.ROOTS).toBuilder()
                 .setFullMethodName(LinkProtocol.SWARMKIT_CA_SERVICE + "/GetRootCACertificate")
@@ -105,7 +108,7 @@ public final class LinkServer implements PortServices, AutoCloseable {
                 .build();
     }
 
-    /// [CallAuthorization] checks who may make each call.
+    /// Binds each gRPC method of the link to its handler. [CallAuthorization] authorizes the calls.
     private ServerServiceDefinition serviceDefinition() {
         return ServerServiceDefinition.builder(LinkProtocol.SERVICE)
                 .addMethod(unary(LinkProtocol.ROOTS), handler((_, _) -> calls.roots()))
@@ -134,7 +137,8 @@ public final class LinkServer implements PortServices, AutoCloseable {
         return stream;
     }
 
-    /// A caller with a valid token may wait for the commit, so it leaves the strangers' thread.
+    /// Handles a join request: validates the token on the shared thread for untrusted clients, then continues on a
+    /// virtual thread, because enrollment may wait for a Raft commit.
     private void enroll(byte[] request, StreamObserver<byte[]> out) {
         Caller caller = CallAuthorization.CALLER.get();
         respond(out, () -> {
@@ -146,16 +150,23 @@ public final class LinkServer implements PortServices, AutoCloseable {
         });
     }
 
-    /// Answers a call; an IOException means that the request was wrong.
+    /// Handles a unary gRPC call whose caller may have no certificate.
     private interface UnaryHandler {
+        /// Returns the serialized response to a request.
+        ///
+        /// @throws IOException if the request is invalid
         byte[] respond(Caller caller, byte[] request) throws IOException, InterruptedException;
     }
 
-    /// Answers a call of an authenticated node.
+    /// Handles a unary gRPC call of a node that is authenticated by its certificate.
     private interface AuthenticatedHandler {
+        /// Returns the serialized response to an authenticated node's request.
+        ///
+        /// @throws IOException if the request is invalid
         byte[] respond(NodeName peer, byte[] request) throws IOException, InterruptedException;
     }
 
+    /// Adapts a handler that needs the node name in the caller's certificate.
     private static UnaryHandler withPeerName(AuthenticatedHandler handler) {
         return (caller, request) -> handler.respond(requirePeerName(caller), request);
     }
@@ -173,11 +184,13 @@ public final class LinkServer implements PortServices, AutoCloseable {
         });
     }
 
-    /// Returns the response; empty if another thread sends it later.
+    /// Computes the response to a unary gRPC call.
     private interface Responder {
+        /// Returns the serialized response, or empty if another thread sends the response later.
         Optional<byte[]> computeResponse() throws IOException, InterruptedException;
     }
 
+    /// Sends the computed response to the caller, and converts exceptions to gRPC statuses.
     private static void respond(StreamObserver<byte[]> out, Responder responder) {
         try {
             responder.computeResponse().ifPresent(content -> {
@@ -212,9 +225,8 @@ public final class LinkServer implements PortServices, AutoCloseable {
                 .build();
     }
 
-    /// Our calls may block, so each has a virtual thread; strangers' calls share one thread, and the log's
-    /// calls use
-    /// Ratis's own.
+    /// Chooses the executor of each gRPC call. Link calls may block and get a virtual thread each, untrusted
+    /// clients share one thread, and Raft calls use Ratis's executor.
     private final class CallExecutors implements ServerCallExecutorSupplier {
         @Override
         public <Q, A> @Nullable Executor getExecutor(ServerCall<Q, A> call, Metadata headers) {

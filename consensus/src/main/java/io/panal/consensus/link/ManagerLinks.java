@@ -22,12 +22,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// A manager's calls to other managers. Keeps one channel for each address, and opens new ones when this node's
-/// certificate changes.
+/// Makes a manager's gRPC calls to other managers. Caches one channel for each address, and reconnects when this
+/// node's certificate changes.
 public final class ManagerLinks implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ManagerLinks.class.getName());
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
-    /// Less than the joining node waits, so that it still learns who leads.
+    /// The timeout for relaying a join request to the leader. Shorter than the joining node's timeout, so that the
+    /// node still receives the leader's address.
     private static final Duration RELAY_TIMEOUT = Duration.ofSeconds(7);
 
     private static final Duration CONNECT_POLL_INTERVAL = Duration.ofMillis(300);
@@ -41,18 +42,19 @@ public final class ManagerLinks implements AutoCloseable {
     private final Runnable onCredentialsReplaced = this::dropChannels;
     private volatile boolean closed;
 
+    /// Creates a client without open channels, and subscribes to changes of the node's credentials.
     public ManagerLinks(Identity identity) {
         this.identity = identity;
         identity.watch(onCredentialsReplaced);
     }
 
-    /// Forwards a request to the leader.
+    /// Forwards a request to the leader, and returns the response.
     ///
-    /// @param leader its `host:port`
-    /// @param timeout how long to wait for the answer; the leader receives the limit too
-    /// @return empty if the request was not processed, because that manager does not lead, is unreachable or
-    ///   does not know this one yet: find the leader again and repeat
-    /// @throws IOException if there was no answer: the request may have been carried out
+    /// @param leader the leader's `host:port`
+    /// @param timeout the time to wait for the response, which the leader receives too
+    /// @return empty if the request was not processed, because the target is not the leader, is unreachable or
+    ///     does not recognize this manager yet; find the leader again and retry
+    /// @throws IOException if no response arrived; the request may have been executed
     public Optional<byte[]> forward(String leader, byte[] request, Duration timeout)
             throws IOException, InterruptedException {
         ManagedChannel channel = channel(leader);
@@ -86,7 +88,7 @@ public final class ManagerLinks implements AutoCloseable {
         }
     }
 
-    /// Passes a request to join on to the leader.
+    /// Relays a node's join request to the leader, and returns the leader's response.
     ///
     /// @param applicant the IP address from which the request came
     AdmissionResponse relay(String leader, String applicant, byte[] request) throws IOException {
@@ -97,7 +99,7 @@ public final class ManagerLinks implements AutoCloseable {
         return AdmissionResponse.decode(call(leader, LinkProtocol.RELAY, relayed, RELAY_TIMEOUT));
     }
 
-    /// Cancels requests to a former leader, because another manager leads now.
+    /// Cancels the in-flight requests that were forwarded to any manager other than the new leader.
     public void onLeaderChanged(String leader) {
         for (PendingForward forward : forwards) {
             if (!forward.leader().equals(leader)) {
@@ -106,9 +108,10 @@ public final class ManagerLinks implements AutoCloseable {
         }
     }
 
+    /// An in-flight request to the leader, with the gRPC context that can cancel the request.
     private record PendingForward(String leader, Context.CancellableContext context) {}
 
-    /// Requests the information that [Consensus#join] needs.
+    /// Requests from the leader the information that [Consensus#join] needs to join the Raft log.
     ///
     /// @throws IOException if the manager refuses or cannot be reached in time, with a message for the user
     public JoiningInformation fetchJoiningInformation(String manager, Duration limit) throws IOException, InterruptedException {
@@ -117,9 +120,10 @@ public final class ManagerLinks implements AutoCloseable {
         return JoiningInformation.decode(Base64.getDecoder().decode(granted));
     }
 
-    /// Asks the leader for a vote until it has given one; finds the leader through the given manager.
+    /// Requests to become a voting Raft member, and retries until the leader agrees. Finds the leader through the
+    /// given manager.
     ///
-    /// @param timeout zero asks once
+    /// @param timeout the time to keep retrying; zero for a single attempt
     /// @throws IOException if the leader refuses or has not added the node yet, with a message for the user
     public void join(String manager, Consensus joiner, Duration timeout) throws IOException, InterruptedException {
         Member self = joiner.self();
@@ -134,11 +138,13 @@ public final class ManagerLinks implements AutoCloseable {
         requestWithRetries(manager, LinkProtocol.JOIN, request, Deadline.after(timeout));
     }
 
-    /// Creates the request for each attempt.
+    /// Builds a fresh request body for each attempt of a retried call.
     private interface RequestFactory {
+        /// Returns the serialized request for the next attempt.
         byte[] create() throws IOException, InterruptedException;
     }
 
+    /// Retries a call until the leader grants or rejects the request or the deadline passes, following redirects.
     private AdmissionResponse.Granted requestWithRetries(String manager, String name, RequestFactory request, Deadline end)
             throws IOException, InterruptedException {
         String address = manager;
@@ -173,7 +179,7 @@ public final class ManagerLinks implements AutoCloseable {
         throw new IOException(description);
     }
 
-    /// A manager's final refusal; repeating the request is useless.
+    /// Signals a manager's final rejection of a request, which is useless to retry.
     private static final class Refusal extends IOException {
         private static final long serialVersionUID = 1L;
 
@@ -182,11 +188,12 @@ public final class ManagerLinks implements AutoCloseable {
         }
     }
 
-    /// Sends this manager's address to every member until each has received it; learns their addresses in return.
+    /// Sends this manager's address to every Raft member, retrying with backoff, and records the addresses in the
+    /// responses.
     ///
-    /// Runs on its own virtual thread until it is done or these links are closed.
+    /// Runs on a virtual thread until all members are notified or these links are closed.
     ///
-    /// @param generations learns of a newer generation without this manager
+    /// @param generations the detector of a newer swarm generation that excludes this manager
     public void announce(Consensus consensus, Generations generations) {
         Thread.ofVirtual().name("announce").start(() -> {
             Set<String> notifiedNodeIds = new TreeSet<>();
@@ -202,9 +209,9 @@ public final class ManagerLinks implements AutoCloseable {
         });
     }
 
-    /// Asks the known members once for the present list of members, on a virtual thread.
+    /// Queries each known Raft member once for the current member list, on a virtual thread.
     ///
-    /// @param generations as for [#announce]
+    /// @param generations the detector of a newer swarm generation, as for [#announce]
     public void refreshMembership(Consensus consensus, Generations generations) {
         Thread.ofVirtual().name("inquire").start(() -> {
             for (Member other : consensus.members()) {
@@ -224,10 +231,11 @@ public final class ManagerLinks implements AutoCloseable {
         });
     }
 
+    /// Sends this manager's address to the members not yet notified. Returns true if no retry is needed.
     private boolean announceToRemaining(Consensus consensus, Set<String> notifiedNodeIds, Generations generations) {
         Member self = consensus.self();
         notifiedNodeIds.add(self.nodeId());
-        // Includes former members, which may not know yet that the swarm was recreated without them.
+        // Includes previous members, which may be unaware that the swarm was recreated.
         var others = consensus.addresses();
         for (var other : others.entrySet()) {
             if (!notifiedNodeIds.contains(other.getKey())) {
@@ -247,9 +255,12 @@ public final class ManagerLinks implements AutoCloseable {
         return notifiedNodeIds.containsAll(others.keySet());
     }
 
-    /// @return whether the other manager said that this one is no longer a member
-    /// @throws IOException if the call must be repeated: the other manager was not reached, or proves nothing
-    ///   yet
+    /// Sends this manager's address and generation to one member, and records the addresses and members in the
+    /// response.
+    ///
+    /// @return whether the peer proved a newer generation, in which this manager is no longer a member
+    /// @throws IOException if the call must be retried: the peer was unreachable, or the newer generation cannot
+    ///     be proven yet
     private boolean announceTo(Consensus consensus, String nodeId, String address, Generations generations)
             throws IOException {
         Member self = consensus.self();
@@ -262,7 +273,7 @@ public final class ManagerLinks implements AutoCloseable {
         });
         LinkClient.Response response = callOrDropChannel(address, LinkProtocol.ANNOUNCE, announcement, CALL_TIMEOUT);
         if (consensus.isClosed()) {
-            // The node may have another log by now, of which the answer says nothing.
+            // The node may have another Raft log by now, to which the response does not apply.
             throw new IOException("the log is closed");
         }
         DataInputStream in = LinkProtocol.reader(response.content());
@@ -276,7 +287,7 @@ public final class ManagerLinks implements AutoCloseable {
             throw new IOException("cannot prove generation %d to a manager of generation %d"
                     .formatted(Math.max(localGeneration, peerGeneration), Math.min(localGeneration, peerGeneration)));
         }
-        // Another node may answer at a member's address.
+        // Another node may respond at a member's address.
         boolean isMember =
                 response.serverName().map(NodeName::nodeId).filter(nodeId::equals).isPresent() && consensus.isMember(nodeId);
         if (peerGeneration == localGeneration && isMember) {
@@ -327,7 +338,7 @@ public final class ManagerLinks implements AutoCloseable {
         return channels.computeIfAbsent(address, where -> LinkClient.channel(where, identity));
     }
 
-    /// Makes the next calls open new connections.
+    /// Shuts down all cached channels, so that the next calls open new connections.
     public void dropChannels() {
         for (String address : List.copyOf(channels.keySet())) {
             ManagedChannel channel = channels.remove(address);

@@ -7,45 +7,48 @@ import io.panal.consensus.log.Member;
 import java.time.Duration;
 import java.util.Optional;
 
-/// Answers other nodes' requests to this manager. Each call has its own virtual thread and may block.
+/// Handles other nodes' sessions and requests on this manager. Each call has its own virtual thread and may block.
 public interface ManagerServices {
-    /// Handles a node that has connected.
+    /// Decides whether to accept, redirect or reject the session of a node that has just connected.
     SessionDecision onSessionOpened(NodeSession session);
 
-    /// Handles a message on an accepted session; calls for one session come one after the other, in order.
+    /// Handles a node's message on an accepted session. Calls for one session are sequential and in order.
     void onSessionMessage(NodeSession session, byte[] message);
 
-    /// Handles the end of an accepted session; called once, after its last message.
+    /// Handles the end of an accepted session. Called once, after the last message.
     void onSessionClosed(NodeSession session, String reason);
 
-    /// Answers another manager's request to the leader.
+    /// Executes a request that another manager has forwarded to the leader.
     ///
-    /// @param timeout how long the caller still waits
-    /// @return empty if this member does not lead: it has not processed the request
+    /// @param timeout the time for which the caller still waits
+    /// @return the response; empty if this manager is not the leader and has not processed the request
     Optional<byte[]> onForwardedRequest(NodeName peer, byte[] request, Duration timeout);
 
-    /// Handles a manager's request for a vote. After [ChangeResult.Failed] it asks again.
+    /// Handles a manager's request to become a voting Raft member. The joiner retries after [ChangeResult.Failed].
     ///
-    /// @param newestKey the number of the newest data key that it has
+    /// @param newestKey the number of the joiner's newest data key
     ChangeResult onVoteRequested(Member joiner, int newestKey) throws InterruptedException;
 
     /// Returns a node's role in this manager's copy of the state; empty if the state does not contain the node. Must
     /// not block.
     Optional<NodeRole> roleOf(String nodeId);
 
-    /// Whether this manager leads, so that its state is the newest. Must not block.
+    /// Returns whether this manager is the leader, and so has the newest cluster state. Must not block.
     boolean isLeading();
 
-    /// The decision about a new session.
+    /// A manager's decision on a node's new session.
     sealed interface SessionDecision {
+        /// Accepts the session, after which the node's messages are delivered.
         record Accepted() implements SessionDecision {}
 
-        /// Another manager leads.
+        /// Redirects the node's session to the leader.
         ///
-        /// @param address its `host:port`
+        /// @param address the leader's `host:port`
         record Redirect(String address) implements SessionDecision {}
 
-        /// @param reason reason for the node, which tries another manager or waits
+        /// Rejects the session; the node tries another manager or waits.
+        ///
+        /// @param reason the explanation for the node
         record Refused(String reason) implements SessionDecision {}
     }
 }

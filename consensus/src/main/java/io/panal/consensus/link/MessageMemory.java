@@ -11,13 +11,14 @@ import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerStreamTracer;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
-/// Limits the memory that the open calls of each node use.
+/// Limits the memory that each node's open gRPC calls use on a manager.
 ///
-/// A call keeps its newest message, even an incomplete one, so a node that never completes its messages could fill
-/// the memory with a few dozen calls. A call that exceeds its node's limit is ended. While all nodes together
-/// hold too much, that limit is an equal part of what they may hold.
+/// A call buffers its newest message, even if incomplete, so a node that never completes messages could exhaust
+/// the memory with a few dozen calls. A call that exceeds the node's limit is ended. While all nodes together
+/// exceed the total limit, each node is limited to an equal share of that total.
 final class MessageMemory extends ServerStreamTracer.Factory {
-    /// The smallest daemon has 128 MB, and a message has at most 8 MB.
+    /// Limits the bytes that one node's open calls may buffer. The smallest daemon has 128 MB, and a message has
+    /// at most 8 MB.
     static final long BYTES_PER_NODE = 24 << 20;
 
     private static final long BYTES_PER_CALL = 4 << 10;
@@ -33,16 +34,21 @@ final class MessageMemory extends ServerStreamTracer.Factory {
         return method.startsWith(LinkProtocol.SERVICE + "/") ? new CallTracer() : new ServerStreamTracer() {};
     }
 
-    /// Charges the account even if it is full: other work must yield, so that no tenant can end a node's session.
+    /// Adjusts the bytes buffered for all nodes, and returns the new total.
+    ///
+    /// Charges the daemon's memory account even if the account is full: other work must yield, so that no tenant
+    /// can end a node's session.
     private synchronized long addToTotal(long change) {
         totalBytes += change;
         memory.resize(totalBytes);
         return totalBytes;
     }
 
-    /// gRPC calls this for one message after the other, and then once for the end.
+    /// Counts the bytes that one gRPC call buffers. gRPC invokes the tracer for each message in sequence, and once
+    /// at the end.
     private final class CallTracer extends ServerStreamTracer {
-        /// Empty for callers without a certificate, whose connections have other limits.
+        /// The ID of the node that is charged for the call. Empty for callers without a certificate, whose
+        /// connections have other limits.
         private Optional<String> nodeId = Optional.empty();
 
         private long bytes;
@@ -71,7 +77,8 @@ final class MessageMemory extends ServerStreamTracer.Factory {
             nodeId = Optional.empty();
         }
 
-        /// An exception here ends the call, like a message that is too large.
+        /// Records the bytes that this call now buffers, and throws `RESOURCE_EXHAUSTED` if the node exceeds
+        /// its limit. The exception ends the call, like an oversized message.
         private synchronized void setBufferedBytes(long newBytes) {
             long change = newBytes - bytes;
             bytes = newBytes;

@@ -1,12 +1,13 @@
 package io.panal.consensus.link;
 
-/// Limits the buffers that Netty keeps, because its defaults are made for large servers.
+/// Limits Netty's buffer pools, because the defaults are made for large servers.
 public final class NettyMemory {
     private static final String RATIS_SHADED_PREFIX = "org.apache.ratis.thirdparty.";
 
     private NettyMemory() {}
 
-    /// Call this first in the process: Netty reads the settings once, when its first class is loaded.
+    /// Sets the system properties that shrink Netty's buffer pools. Call this first in the process: Netty reads
+    /// the properties once, during class loading.
     ///
     /// Keeps values from the command line. An idle manager with two malloc arenas used 149 MB instead of 176 MB.
     public static void limitBufferPools() {

@@ -17,24 +17,29 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelOption;
 import org.apache.ratis.thirdparty.io.netty.channel.epoll.EpollChannelOption;
 
-/// The nodes' connections to a manager's port, and when each node's kernel last answered.
+/// Tracks the nodes' TCP connections to a manager's port, and when each node's kernel last responded.
 ///
-/// This host's kernel probes a silent connection every second and the node's kernel answers, without waking a process
-/// on either side (TCP keep-alive, RFC 9293, section 3.8.4).
+/// This host's kernel probes an idle connection every second and the node's kernel responds, without waking a
+/// process on either side (TCP keep-alive, RFC 9293, section 3.8.4).
 public final class NodeConnections extends ServerTransportFilter {
     private static final int TCP_KEEPALIVE_SECONDS = 1;
-    /// Longer than the limit for heartbeats, because other classes decide which node is down.
+    /// The time after which the kernel drops an unresponsive connection. Longer than the heartbeat timeout,
+    /// because other classes decide which node is down.
     private static final int TCP_USER_TIMEOUT_MILLIS = 20_000;
 
     private final Map<InetSocketAddress, Connection> connectionsByRemoteAddress = new ConcurrentHashMap<>();
 
+    /// An open TCP connection of an authenticated node, with the manager's socket address.
     private record Connection(String nodeId, InetSocketAddress localAddress) {}
 
-    /// @param sinceLastSegment how long ago the node's kernel last answered
+    /// The node at the remote end of one TCP connection.
+    ///
+    /// @param sinceLastSegment the time since the node's kernel last responded
     public record Peer(String nodeId, InetAddress address, Duration sinceLastSegment) {}
 
     NodeConnections() {}
 
+    /// Enables TCP keep-alive on the server's connections, and registers this tracker.
     void addTo(NettyServerBuilder builder) {
         builder.withChildOption(ChannelOption.SO_KEEPALIVE, true);
         builder.withChildOption(EpollChannelOption.TCP_KEEPIDLE, TCP_KEEPALIVE_SECONDS);
@@ -61,10 +66,10 @@ public final class NodeConnections extends ServerTransportFilter {
         }
     }
 
-    /// Returns the other end of each connection; a node may have several.
+    /// Returns the remote node and the idle time of each open connection; a node may have several connections.
     ///
-    /// @param sockets sockets of this process's namespace
-    /// @throws IOException if the kernel gives no information
+    /// @param sockets the sockets of this process's network namespace
+    /// @throws IOException if the kernel cannot be queried
     public List<Peer> peers(TcpSockets sockets) throws IOException {
         List<Peer> peers = new ArrayList<>();
         for (var entry : connectionsByRemoteAddress.entrySet()) {

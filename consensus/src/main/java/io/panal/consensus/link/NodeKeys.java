@@ -17,25 +17,33 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// Observes and replaces this node's certificate, its trusted roots and the lock on their files.
+/// Inspects and replaces this node's certificate and trusted root CAs, and removes the autolock encryption of
+/// their files.
 public final class NodeKeys {
     private static final System.Logger LOG = System.getLogger(NodeKeys.class.getName());
 
     private final Identity identity;
     private final CertificateFiles files;
+    /// A random number from 0 to 1 that chooses the certificate's renewal time.
     private final double renewalJitter = ThreadLocalRandom.current().nextDouble();
     private final AtomicBoolean isExposed = new AtomicBoolean();
 
+    /// Creates an instance that updates both the credentials in use and the credential files on disk.
     public NodeKeys(Identity identity, CertificateFiles files) {
         this.identity = identity;
         this.files = files;
     }
 
-    /// The present key was on disk in plain text before autolock.
+    /// Marks the node's current private key for replacement, because the key was on disk in plain text before
+    /// autolock.
     public void markKeyExposed() {
         isExposed.set(true);
     }
 
+    /// Returns the state of this node's credentials: role, validity, whether certificate or roots are outdated,
+    /// and whether the files are locked.
+    ///
+    /// @param desired the issuer and the roots that the leader has ordered
     public NodeFacts.Keys facts(Assignments.Trust desired, boolean canIssue) {
         Credentials credentials = identity.credentials();
         Node.TlsInfo present = TlsInfos.of(credentials);
@@ -52,7 +60,11 @@ public final class NodeKeys {
                 canIssue);
     }
 
-    /// @param role a certificate for another one is not used: the manager may be a deposed leader
+    /// Requests a new certificate from a manager in a single attempt, and installs the certificate.
+    ///
+    /// @param role the expected role; a certificate with another role is rejected, because the manager may be a
+    ///     deposed leader
+    /// @throws IOException if no certificate with that role was issued
     public void renewCertificate(String manager, NodeRole role) throws IOException, InterruptedException {
         switch (CertificateRequests.renew(manager, identity, Duration.ZERO)) {
             case CertificateResult.Admitted(Credentials credentials) when credentials.name().role() == role -> install(credentials);
@@ -63,15 +75,17 @@ public final class NodeKeys {
         }
     }
 
+    /// Replaces the trusted root CA certificates, given as PEM, and keeps the node's key and certificate.
     public void replaceRoots(String roots) throws IOException {
         install(Credentials.of(identity.credentials().key(), identity.credentials().chainText(), roots));
     }
 
+    /// Rewrites the node's credential files without the autolock encryption.
     public void unlock() throws IOException {
         files.lockWith(Optional.empty(), identity.credentials());
     }
 
-    /// Saves credentials, and uses them for new connections.
+    /// Saves the node's new credentials to disk, and uses the credentials for new connections.
     public void install(Credentials next) throws IOException {
         files.save(next);
         isExposed.compareAndSet(true, next.key().equals(identity.credentials().key()));

@@ -25,15 +25,17 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// A node's link to the leader: connects to a manager, follows its redirection to the leader, and starts again when
-/// the session ends.
+/// Maintains a node's session with the leader: connects to a manager, follows the redirect to the leader, and
+/// reconnects when the session ends.
 public final class NodeLink implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(NodeLink.class.getName());
+    /// The time for which a manager is the last choice after a failed connection attempt.
     private static final Duration AVOIDANCE_PERIOD = Duration.ofSeconds(5);
     private static final Duration NO_MANAGER_PAUSE = Duration.ofMillis(500);
     private static final int REDIRECTIONS_MAX = 3;
 
-    /// How long a cancelled stream may still read its last messages, which the cancellation can overtake.
+    /// The time for which a cancelled stream may still read, because the cancellation can overtake the last
+    /// messages.
     private static final Duration CANCEL_GRACE = Duration.ofSeconds(2);
 
     private final Identity identity;
@@ -44,20 +46,23 @@ public final class NodeLink implements AutoCloseable {
     private final Executor threads = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("node-link-", 0).factory());
     private final Thread thread;
-    /// Managers whose last attempt failed, the most recent one last.
+    /// The addresses of managers whose last connection attempt failed, most recent last, each with the end of the
+    /// avoidance period.
     private final Map<String, Deadline> unresponsive = new LinkedHashMap<>();
-    /// The manager of the last session.
+    /// The address of the manager that accepted the last connection attempt; empty if that attempt failed.
     private String lastSessionManager = "";
 
-    /// The open streams by their numbers.
+    /// The open streams that the manager has requested, by stream ID.
     private final Map<String, ClientStream> streams = new ConcurrentHashMap<>();
-    /// Why the last attempt failed; logged once, not at every attempt.
+    /// The reason for the last failed connection attempt, kept so that a repeated reason is logged only once.
     private volatile String lastFailure = "";
     private volatile boolean closed;
     private volatile @Nullable ClientStream session;
 
-    /// @param managers returns the `host:port` of the managers to try; call [#skipBackoff] when they change
-    /// @param dialAddress returns the address at which this node dials a manager
+    /// Creates a link that begins to connect on [#start].
+    ///
+    /// @param managers the supplier of the managers' `host:port`; call [#skipBackoff] when the list changes
+    /// @param dialAddress the mapping from a manager's address to the address that this node dials
     public NodeLink(
             Identity identity,
             Supplier<List<String>> managers,
@@ -67,19 +72,22 @@ public final class NodeLink implements AutoCloseable {
         this.managers = managers;
         this.dialAddress = dialAddress;
         this.services = services;
-        // Leases pass through this thread, so it must not wait for a carrier behind the work for tasks.
+        // Lease renewals pass through this thread. A virtual thread could wait for a carrier thread behind the
+        // work for tasks.
         thread = LastingThreads.platform("node-link").unstarted(this::run);
     }
 
-    /// Begins to connect.
+    /// Starts the thread that connects to the managers.
     public void start() {
         identity.watch(onCredentialsReplaced);
         thread.start();
     }
 
-    /// Sends a message to the manager; waits while it does not read. Returns false if no session is open.
+    /// Sends a message to the manager, and blocks while the manager does not read. Returns false if no session is
+    /// open.
     ///
-    /// Not for the thread that receives the link's events: it may have to read before this can return.
+    /// Do not call this on the thread that delivers the link's events: that thread may have to read before the
+    /// send can complete.
     public boolean send(byte[] message) throws InterruptedException {
         ClientStream current = session;
         if (current == null) {
@@ -93,17 +101,17 @@ public final class NodeLink implements AutoCloseable {
         }
     }
 
-    /// Why the last attempt that failed has failed; empty if none has.
+    /// Returns the reason for the last failed attempt to open a session; an empty string if no attempt has failed.
     public String lastFailure() {
         return lastFailure;
     }
 
-    /// Ends the present delay, because another manager may be available now.
+    /// Ends the current reconnect delay, because another manager may be available now.
     public void skipBackoff() {
         LockSupport.unpark(thread);
     }
 
-    /// Ends the session and connects again.
+    /// Aborts the current session, if any, so that the link connects again.
     public void reconnect(String reason) {
         ClientStream current = session;
         if (current != null) {
@@ -161,9 +169,10 @@ public final class NodeLink implements AutoCloseable {
         return avoidUntil != null && !avoidUntil.isOver();
     }
 
-    /// The result of one attempt.
+    /// The result of one attempt to open a session with a manager.
     ///
-    /// @param sessionDuration how long its session was open; zero if it was refused
+    /// @param sessionDuration the time for which the session was open; zero if the session was refused
+    /// @param redirect the address of the manager to try next, if the node was redirected
     private record AttemptResult(Duration sessionDuration, Optional<String> redirect) {}
 
     private AttemptResult attemptSession(String address) {
@@ -176,6 +185,7 @@ public final class NodeLink implements AutoCloseable {
         }
     }
 
+    /// Dispatches the manager's frames until the session ends, and records whether the manager was reachable.
     private AttemptResult runSession(ManagedChannel channel, ClientStream stream, String address) {
         boolean connected = false;
         boolean isLost = false;

@@ -6,7 +6,8 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/// Logs what a node can cause as often as it likes, so that a compromised one can neither fill nor forge the log.
+/// Rate-limits and sanitizes log lines that a node can trigger at will, so that a compromised node can neither
+/// flood nor forge the log.
 public final class NodeLog {
     private static final Duration DEDUPLICATION_PERIOD = Duration.ofMinutes(1);
 
@@ -14,14 +15,15 @@ public final class NodeLog {
     private final Set<String> logged = new HashSet<>();
     private Deadline periodEnd = Deadline.after(DEDUPLICATION_PERIOD);
 
+    /// Wraps a logger with rate limiting for events that nodes trigger.
     public NodeLog(System.Logger log) {
         this.log = log;
     }
 
-    /// Logs an event at most once a minute, in one short line.
+    /// Logs an event at most once a minute, as one line without control characters.
     ///
-    /// @param event   names the node, and contains nothing that the node chooses
-    /// @param details may contain the node's words
+    /// @param event the deduplication key, which names the node and contains nothing that the node chooses
+    /// @param details the rest of the line, cut to 500 characters; may contain untrusted text from the node
     public void log(System.Logger.Level level, String event, Supplier<String> details) {
         if (isNew(event)) {
             log.log(level, "%s %.500s".formatted(event, details.get()).replaceAll("\\p{Cc}", "?"));

@@ -1,23 +1,23 @@
 package io.panal.consensus.link;
 
-/// Receives the events of a node's link.
+/// Receives the events of a node's link to the leader: session changes, messages and streams.
 public interface NodeServices {
-    /// A manager has accepted the session; called before its first message.
+    /// Handles a manager's acceptance of the session. Called before the first message.
     ///
-    /// @param manager its `host:port`
+    /// @param manager the manager's `host:port`
     void onConnected(String manager);
 
-    /// Handles a message from the manager; called for one after the other, in order. Should not block for long.
+    /// Handles a message from the manager. Calls are sequential and in order, and should not block for long.
     void onMessage(byte[] message);
 
-    /// The session has ended; the link connects to the next manager by itself.
+    /// Handles the end of the session. The link reconnects to the next manager automatically.
     void onDisconnected(String reason);
 
-    /// The leader has refused a session, because this node is no member of its swarm.
+    /// Handles the leader's rejection of a session because this node is not part of the swarm.
     default void onRemoved() {}
 
-    /// Handles a stream that a manager opened; runs on its own thread and may block.
+    /// Handles a stream that a manager has requested. Runs on a dedicated thread and may block.
     ///
-    /// @param stream closed after this returns
+    /// @param stream the stream, which is closed after this method returns
     void onStreamOpened(String kind, byte[] request, ByteStream stream);
 }

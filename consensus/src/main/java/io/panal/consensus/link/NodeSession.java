@@ -3,12 +3,12 @@ package io.panal.consensus.link;
 import io.panal.consensus.identity.NodeName;
 import java.io.IOException;
 
-/// A node's open session, as its manager sees it. Thread-safe.
+/// The manager's side of a node's open session. Thread-safe.
 public interface NodeSession {
-    /// The node's name in its certificate.
+    /// Returns the node ID, role and cluster ID in the connected node's certificate.
     NodeName peer();
 
-    /// The peer's IP address as this manager sees it.
+    /// Returns the node's IP address as seen by this manager.
     String remoteAddress();
 
     /// Queues a message for the node; never blocks.
@@ -16,14 +16,14 @@ public interface NodeSession {
     /// @return false if the session has ended, or is closed now because the node reads too slowly
     boolean send(byte[] message);
 
-    /// Opens a stream to the node. Uses the node's own link, so that the node may be behind NAT. Blocks until the
-    /// node has answered.
+    /// Opens a stream to the node, and blocks until the node has responded. Uses the node's own connection, so the
+    /// node may be behind NAT.
     ///
-    /// @param kind purpose of the stream; both ends know it
+    /// @param kind the purpose of the stream, a name that both ends recognize
     /// @param request the first message
-    /// @throws IOException if the session ends or the node does not answer within 10 s
+    /// @throws IOException if the session ends or the node does not respond within 10 s
     ByteStream open(String kind, byte[] request) throws IOException, InterruptedException;
 
-    /// Ends the session; the node connects again.
+    /// Ends the session and sends the reason to the node, which then reconnects.
     void close(String reason);
 }

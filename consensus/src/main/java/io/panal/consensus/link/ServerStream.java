@@ -14,15 +14,17 @@ import org.apache.ratis.thirdparty.io.grpc.stub.ServerCallStreamObserver;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;
 
-/// The manager's end of a stream: offers blocking methods on top of gRPC's callbacks, and requests one message at a
-/// time.
+/// The manager's end of a [ByteStream]. Offers blocking methods on top of gRPC's callbacks, and requests one
+/// message at a time.
 final class ServerStream implements ByteStream, StreamObserver<byte[]> {
     // A peer that does not read is disconnected before its messages fill the manager's memory.
     private static final int WAITING_MESSAGES_MAX = 2000;
-    /// For all sessions of a node together, because gRPC keeps unread messages even after their session has ended.
+    /// Limits the unsent bytes of all sessions of one node together, because gRPC buffers unread messages even
+    /// after a session has ended.
     private static final long WAITING_BYTES_MAX = 32L << 20;
 
-    /// [MessageMemory] does not count a broken call, so it keeps only a small message for its reader.
+    /// Limits the unread message that a broken stream retains for the reader, because [MessageMemory] no longer
+    /// counts a broken call.
     private static final int RETAINED_MESSAGE_BYTES_MAX = 64 << 10;
 
     private final ServerCallStreamObserver<byte[]> out;
@@ -50,12 +52,13 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
         });
     }
 
-    /// Makes [#offer] share its limit with other streams; call it before the first one.
+    /// Makes [#offer] count unsent bytes in a counter shared with other streams, under one limit. Call this before
+    /// the first offer.
     void shareWaitingBytes(AtomicLong bytes) {
         nodesWaitingBytes = bytes;
     }
 
-    /// Waits until gRPC has sent or dropped all messages of this stream, which has ended.
+    /// Blocks until gRPC has sent or dropped all messages of this ended stream.
     void awaitFinish() throws InterruptedException {
         try {
             finished.await();
@@ -72,7 +75,7 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
         }
     }
 
-    /// Waits until [#receive] would not wait.
+    /// Blocks until a message has arrived or the stream has ended, so that [#receive] returns at once.
     void awaitMessage() throws InterruptedException {
         try (var _ = HeldLock.lockInterruptibly(lock)) {
             while (received.isEmpty() && !peerEnded && failureReason == null) {
@@ -81,12 +84,13 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
         }
     }
 
-    /// Requests the first message; callbacks may come from now on.
+    /// Requests the first message from gRPC; callbacks may run from now on.
     void begin() {
         out.request(1);
     }
 
-    /// @param action runs when this side aborts the stream, or closes it before the peer's end
+    /// Sets the callback that runs when this side aborts the stream, or closes the stream before the peer has
+    /// half-closed.
     void whenAbandoned(Runnable action) {
         onAbandoned = action;
     }
@@ -120,7 +124,8 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
         }
     }
 
-    /// Sends without waiting. Returns false if the stream has ended, or is aborted now because too much is waiting.
+    /// Sends a message without blocking. Returns false if the stream has ended, or is aborted now because too much
+    /// data is unsent.
     boolean offer(byte[] message) {
         try (var _ = HeldLock.lock(lock)) {
             if (failureReason != null || selfEnded) {

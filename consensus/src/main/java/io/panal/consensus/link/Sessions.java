@@ -18,11 +18,12 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// A manager's open sessions, and the streams that it has requested from nodes.
+/// Serves the nodes' sessions on a manager, and tracks the streams that the manager has requested from nodes.
 final class Sessions {
     private static final int STREAM_OPEN_TIMEOUT_SECONDS = 10;
 
-    /// A node has one; the others are on connections whose end this manager has not noticed yet.
+    /// Limits the open sessions of one node. A node uses one session; the others belong to dead connections that
+    /// this manager has not detected yet.
     private static final int SESSIONS_PER_NODE = 8;
 
     private final ManagerServices services;
@@ -31,22 +32,25 @@ final class Sessions {
     private final Map<String, NodeQuota> quotasByNodeId = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
-    /// What the sessions of one node share, so that more sessions get no more memory.
+    /// The resources shared by all sessions of one node, so that more sessions get no more memory.
     ///
-    /// @param handlerLock held while a message is handled: decoding takes several times its size
+    /// @param handlerLock the lock held while a message is handled, because decoding takes several times the
+    ///     message's size
     private record NodeQuota(int sessions, ReentrantLock handlerLock, AtomicLong waitingBytes) {
         NodeQuota withAddedSessions(int more) {
             return new NodeQuota(sessions + more, handlerLock, waitingBytes);
         }
     }
 
+    /// A stream that this manager has requested and that the node has not opened yet.
     private record PendingStream(String nodeId, CompletableFuture<ServerStream> stream) {}
 
     Sessions(ManagerServices services, Executor threads) {
         this.services = services;
     }
 
-    /// Serves one session until its end, on the session's own thread.
+    /// Serves a node's session on the calling thread until the session ends. Aborts the session if the node has
+    /// too many.
     void run(NodeName peer, String remoteAddress, ServerStream stream) {
         NodeQuota share = quotasByNodeId.merge(
                 peer.nodeId(), new NodeQuota(1, new ReentrantLock(), new AtomicLong()), (known, _) -> known.withAddedSessions(1));
@@ -99,6 +103,7 @@ final class Sessions {
         }
     }
 
+    /// Sends a new session the welcome, a redirect or a rejection. Returns whether the session was accepted.
     private boolean admitSession(Session session) {
         if (closed) {
             session.sendFrame(new Frame.GoTo("", "this manager stops"));
@@ -120,7 +125,8 @@ final class Sessions {
         };
     }
 
-    /// Handles a stream that a node has opened on request; its first message is the stream's number.
+    /// Passes a stream that a node has opened to the request that waits for the stream. The first message is the
+    /// stream ID.
     void onStreamOpened(NodeName peer, ServerStream stream) {
         try {
             String number =
@@ -143,6 +149,7 @@ final class Sessions {
         open.forEach(session -> session.close(reason));
     }
 
+    /// Implements a node's session on a gRPC stream, and buffers outgoing frames until the session is accepted.
     private final class Session implements NodeSession {
         private final NodeName peer;
         private final String remoteAddress;

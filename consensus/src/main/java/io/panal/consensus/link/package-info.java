@@ -1,7 +1,8 @@
-/// Links between nodes: gRPC with mutual TLS, and messages as plain bytes. Start at [NodeLink] for a node,
-/// [LinkServer] for a manager.
+/// Connects nodes by gRPC with mutual TLS, and transports messages as plain bytes. Start at [NodeLink] for a
+/// node's side and at [LinkServer] for a manager's side.
 ///
-/// **Invariant:** does not read the content of messages; a peer's identity comes only from its certificate.
+/// **Invariant:** this package does not interpret the content of messages; a peer's identity comes only from the
+/// peer's certificate.
 @NullMarked
 package io.panal.consensus.link;
 

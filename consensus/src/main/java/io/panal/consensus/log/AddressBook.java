@@ -15,12 +15,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 
-/// Nodes' addresses, stored beside the log, because the log's own list of members never changes an address.
+/// Stores the nodes' current addresses in a file beside the Raft log, because the log's own member list never
+/// updates an address.
 final class AddressBook {
     private final DurableFile file;
     private final ConcurrentSkipListMap<String, String> addresses = new ConcurrentSkipListMap<>();
 
-    /// The nodes that have told their addresses themselves since this book was opened.
+    /// The nodes that have announced their own addresses since this address book was opened.
     private final Set<String> selfReportedNodeIds = new HashSet<>();
 
     AddressBook(Path path) throws IOException {
@@ -41,7 +42,7 @@ final class AddressBook {
         return new TreeMap<>(addresses);
     }
 
-    /// Stores an address; returns true if it is new.
+    /// Stores a node's address durably. Returns true if the address is new or has changed.
     synchronized boolean put(String nodeId, String address) {
         if (address.equals(addresses.put(nodeId, address))) {
             return false;
@@ -50,13 +51,14 @@ final class AddressBook {
         return true;
     }
 
-    /// Stores what a node says about itself; returns true if it is new.
+    /// Stores an address that the node itself has announced. Returns true if the address is new or has changed.
     synchronized boolean putSelfReported(String nodeId, String address) {
         selfReportedNodeIds.add(nodeId);
         return put(nodeId, address);
     }
 
-    /// Stores what a third node says, which may not have heard of a move; returns true if it is new.
+    /// Stores a possibly stale address that a third node reports, unless the node itself has announced an address.
+    /// Returns true if the stored address has changed.
     synchronized boolean putReportedByPeer(String nodeId, String address) {
         return !selfReportedNodeIds.contains(nodeId) && put(nodeId, address);
     }

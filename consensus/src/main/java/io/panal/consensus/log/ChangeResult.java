@@ -2,18 +2,18 @@ package io.panal.consensus.log;
 
 import java.util.Optional;
 
-/// The result of changing the members or the leader.
+/// The result of a Raft membership change or leadership transfer.
 public sealed interface ChangeResult {
-    /// The change is in force.
+    /// The membership change or leadership transfer has taken effect.
     record Done() implements ChangeResult {}
 
-    /// Nothing was changed, because this member does not lead.
+    /// Nothing was changed, because this member is not the leader.
     ///
-    /// @param leader the leader's node, if known
+    /// @param leader the leader's node ID, if known
     record NotLeader(Optional<String> leader) implements ChangeResult {}
 
-    /// The change has not happened, or not yet; repeating it is safe.
+    /// The change has not happened, or not yet. The request is idempotent and may be retried.
     ///
-    /// @param reason reason for the log and the user
+    /// @param reason the error message for the log and the user
     record Failed(String reason) implements ChangeResult {}
 }

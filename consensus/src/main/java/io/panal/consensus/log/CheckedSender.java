@@ -17,10 +17,10 @@ import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.util.MD5FileUtil;
 import org.jspecify.annotations.Nullable;
 
-/// The leader's sender for one follower. It sends nothing from a damaged file, and only heartbeats for a while after
-/// a failure. Ratis 3.3.0 would send the same file again at once, for ever.
+/// Replicates the leader's log to one follower, but sends nothing from a damaged file, and only heartbeats during
+/// the backoff after a failure. Ratis 3.3.0 would resend the same file at once, forever.
 ///
-/// Only the sender's own thread uses its fields.
+/// Only the sender's own thread accesses the fields.
 class CheckedSender extends GrpcLogAppender {
     private static final System.Logger LOG = System.getLogger(CheckedSender.class.getName());
     private static final Duration BACKOFF_MIN = Duration.ofMillis(500);
@@ -31,7 +31,7 @@ class CheckedSender extends GrpcLogAppender {
     private Duration backoff = BACKOFF_MIN;
     private Deadline pausedUntil = Deadline.after(Duration.ZERO);
     private boolean hasSentSnapshot;
-    /// Whether the follower needs a snapshot that it does not get now.
+    /// Indicates that the follower needs a snapshot that this sender currently holds back.
     private boolean isWithholdingSnapshot;
 
     CheckedSender(RaftServer.Division leader, LeaderState state, FollowerInfo follower) {
@@ -39,7 +39,8 @@ class CheckedSender extends GrpcLogAppender {
         events = ((RatisStateMachine) leader.getStateMachine()).events();
     }
 
-    /// A joining member without a sender would count as complete, so its addition ends at once.
+    /// Replicates to the follower until stopped. If replication to a joining member fails, aborts the addition at
+    /// once, because Ratis would count a joiner without a sender as caught up.
     @Override
     public void run() throws IOException {
         try {
@@ -72,6 +73,7 @@ class CheckedSender extends GrpcLogAppender {
         return getFollower().getLastRpcResponseTime().elapsedTimeMs() < RatisSettings.ELECTION_MILLIS_MIN;
     }
 
+    /// Returns whether the snapshot file matches its checksum. Otherwise reports the damage and backs off.
     private boolean verifyChecksum(SnapshotInfo snapshot) {
         FileInfo file = snapshot.getFiles().getFirst();
         try {
@@ -112,7 +114,9 @@ class CheckedSender extends GrpcLogAppender {
         return request;
     }
 
-    /// Ratis's sender must not meet the failure itself: it would end, and a joining member would count as complete.
+    /// Returns whether the follower's next batch of entries is readable, and reports a damaged file otherwise.
+    ///
+    /// A read failure inside Ratis would end the sender, and a joining member would then count as caught up.
     private boolean canReadBatch() throws RaftLogIOException {
         long index = getFollower().getNextIndex();
         try {

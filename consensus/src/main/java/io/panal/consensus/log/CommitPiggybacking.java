@@ -17,35 +17,36 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.jspecify.annotations.Nullable;
 
-/// Sends the leader's note of a commit to the followers together with the next entry, if that comes soon.
+/// Briefly delays the leader's commit record, so that followers receive the record together with the next entry.
 ///
-/// After each commit Ratis appends an entry that records it. From that note a follower learns what it may apply, also
-/// after a restart. Sent alone, the note costs each follower a second message and a second flush for each write.
+/// After each commit, Ratis appends a metadata entry that shows followers which entries to apply, also after a
+/// restart. Sent alone, that record costs each follower a second message and a second fsync for each write.
 final class CommitPiggybacking {
-    /// Longer than a client on the leader's host needs for its next request.
+    /// The longest delay of a commit record: more than a client on the leader's host needs for the next request.
     private static final Duration HOLD_DURATION = Duration.ofMillis(10);
 
     private final Set<LogAppender> senders = ConcurrentHashMap.newKeySet();
-    /// Followers learn without a wait that the log is committed up to this index.
+    /// The index up to which commits are announced to followers without delay.
     private final AtomicLong urgentCommitIndex = new AtomicLong(RaftLog.INVALID_LOG_INDEX);
 
-    /// Creates the leader's sender of entries for one follower.
+    /// Creates the leader's log appender, which replicates entries to one follower.
     LogAppender createSender(RaftServer.Division leader, LeaderState state, FollowerInfo follower) {
         return new Sender(leader, state, follower);
     }
 
-    /// The senders that run, also for nodes that are being added.
+    /// Returns the running log appenders, including the appenders for nodes that are being added.
     Stream<LogAppender> senders() {
         return senders.stream();
     }
 
-    /// Ends the wait for notes of commits up to this index.
+    /// Sends the delayed commit records up to the given index to the followers at once.
     void flushUpTo(long committed) {
         urgentCommitIndex.accumulateAndGet(committed, Math::max);
         senders.forEach(LogAppender::notifyLogAppender);
     }
 
-    /// Only the sender's own thread uses its fields.
+    /// Replicates the log to one follower, and briefly holds back a commit record that is the last entry. Only the
+    /// sender's own thread accesses the fields.
     private final class Sender extends CheckedSender {
         private long sentCommitIndex = RaftLog.INVALID_LOG_INDEX;
         private long heldRecordIndex = RaftLog.INVALID_LOG_INDEX;

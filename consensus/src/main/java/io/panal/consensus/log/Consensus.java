@@ -35,9 +35,10 @@ import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.util.ExitUtils;
 
-/// This node as a member of the swarm's replicated log.
+/// Runs this manager as a member of the swarm's replicated Raft log: opens the log, submits entries, and changes
+/// the membership.
 public final class Consensus implements AutoCloseable {
-    /// Largest entry for [#submit], as in swarmkit.
+    /// Limits the size of an entry for [#submit]: 1.5 MiB, as in swarmkit.
     public static final int ENTRY_BYTES_MAX = 3 << 19;
 
     private final ConsensusSettings settings;
@@ -64,7 +65,7 @@ public final class Consensus implements AutoCloseable {
     private volatile Retention retention;
     private volatile boolean closed;
 
-    /// Creates a new log with this node as its only member.
+    /// Creates and opens a new Raft log with this node as the only member.
     ///
     /// @throws IOException if the port is in use or the directory is unusable
     public static Consensus bootstrap(ConsensusSettings settings, StateAndListener hosted, SecurePort port)
@@ -72,7 +73,8 @@ public final class Consensus implements AutoCloseable {
         return bootstrap(settings, hosted, port, 1);
     }
 
-    /// Creates a new log of a later [#generation], for a swarm that is restored.
+    /// Creates and opens a new Raft log with the given [#generation] and this node as the only member. A restored
+    /// swarm uses a later generation than 1.
     public static Consensus bootstrap(
             ConsensusSettings settings, StateAndListener hosted, SecurePort port, long generation) throws IOException {
         new LogDiskSpace(settings.directory()).requireWritableSpace();
@@ -88,9 +90,9 @@ public final class Consensus implements AutoCloseable {
         return consensus;
     }
 
-    /// Opens the log in the directory.
+    /// Validates and reopens the existing Raft log in the member's directory.
     ///
-    /// @throws DiskFullException if the disk has no space for the log; changes nothing
+    /// @throws DiskFullException if the disk has no space for the log; nothing is changed
     /// @throws DamagedLogException if a file is damaged: move the directory away, and [#join] as a new member
     /// @throws IOException also if the port is in use
     public static Consensus restart(ConsensusSettings settings, StateAndListener hosted, SecurePort port)
@@ -102,7 +104,8 @@ public final class Consensus implements AutoCloseable {
         return consensus;
     }
 
-    /// Opens the port of a member without a log. Ask the leader to add [#self] afterwards.
+    /// Starts a joining member with an empty Raft log, deleting the directory's previous content. Afterwards,
+    /// request that the leader add [#self].
     public static Consensus join(
             ConsensusSettings settings, JoiningInformation introduction, StateAndListener hosted, SecurePort port)
             throws IOException {
@@ -122,18 +125,19 @@ public final class Consensus implements AutoCloseable {
         }
     }
 
-    /// Whether the directory contains a log for [#restart].
+    /// Returns whether the directory contains a Raft log that [#restart] can open.
     public static boolean exists(Path directory) {
         return MemberFiles.exist(directory);
     }
 
-    /// The name of the log in a directory; empty if there is none, or if it cannot be read.
+    /// Returns the member ID and generation of the Raft log in a directory; empty if the log is missing or
+    /// unreadable.
     public static Optional<Membership.LogId> readLogId(Path directory) {
         return MemberFiles.readLogId(directory);
     }
 
-    /// Closes this member and removes all others from its files. [#restart] then opens a new generation of the log
-    /// with this member alone and all entries that it has.
+    /// Closes this member and rewrites the local files as a cluster of one. [#restart] then opens a new generation
+    /// of the log, with all local entries.
     public void removeOthers() throws IOException {
         RaftServer.Division division =
                 division().orElseThrow(() -> new IOException("this member has no log to continue"));
@@ -144,16 +148,16 @@ public final class Consensus implements AutoCloseable {
         generation.advanceAsSoleMember(settings, MemberChanges.toRaftPeer(self()), term, index);
     }
 
-    /// Moves a closed log away after the swarm was recreated without it; replaces a log that was moved there
-    /// before.
+    /// Moves a closed log to `aside` after the swarm was recreated without this member, replacing any log archived
+    /// there.
     ///
-    /// @param newGeneration the new generation
+    /// @param newGeneration the generation of the recreated swarm
     public static void archiveSupersededLog(Path directory, Path aside, long newGeneration) throws IOException {
         Generation.markSuperseded(directory, newGeneration);
         archiveLog(directory, aside);
     }
 
-    /// Moves a closed log away, if there is one; replaces a log that was moved there before.
+    /// Moves a closed log's directory, if present, to `aside`, replacing any log archived there.
     public static void archiveLog(Path directory, Path aside) throws IOException {
         if (Files.exists(directory)) {
             FileTrees.delete(aside);
@@ -161,10 +165,10 @@ public final class Consensus implements AutoCloseable {
         }
     }
 
-    /// Moves a log back after [#archiveSupersededLog]. [#restart] then opens it, and [#removeOthers] recreates the
-    /// swarm from it.
+    /// Moves a log back after [#archiveSupersededLog], so that [#restart] and [#removeOthers] can recreate the
+    /// swarm from that log.
     ///
-    /// @return false if there is none
+    /// @return false if there is no superseded log
     public static boolean restoreSupersededLog(ConsensusSettings settings, Path aside) throws IOException {
         if (exists(aside) && !exists(settings.directory())) {
             FileTrees.delete(settings.directory());
@@ -173,28 +177,29 @@ public final class Consensus implements AutoCloseable {
         return Generation.raiseAboveSuccessor(settings);
     }
 
-    /// The log's generation: 1, and one more each time the swarm was recreated from one manager. The highest is
-    /// valid.
+    /// Returns the log's generation, which starts at 1 and increases each time the swarm is recreated from one
+    /// manager. Only the highest generation is valid.
     public long generation() {
         return generation.number();
     }
 
-    /// Addresses of all nodes that were ever members, by node.
+    /// Returns the `host:port` of all current and previous members, by node ID.
     public Map<String, String> addresses() {
         return addressBook.all();
     }
 
-    /// Deletes the log; this member must be closed. Its name goes last, so that the order still fits after a crash.
+    /// Deletes the Raft log of a closed member. The log's ID is deleted last, so that the order to erase still
+    /// matches the log after a crash.
     public static void erase(Path directory) throws IOException {
         new DurableFile(directory.resolve("data-keys")).remove();
         FileTrees.delete(directory.resolve("log"));
         FileTrees.delete(directory);
     }
 
-    /// How the membership begins.
+    /// Describes how a member starts: by creating, joining or reopening a log.
     ///
     /// @param createsLog whether this member creates a new log
-    /// @param membersAtJoin the members when this one joined; empty if unknown
+    /// @param membersAtJoin the members' node IDs when this member joined; empty if unknown
     private record StartMode(boolean createsLog, Set<String> membersAtJoin) {
         static final StartMode BOOTSTRAP = new StartMode(true, Set.of());
         static final StartMode RESTART = new StartMode(false, Set.of());
@@ -261,6 +266,8 @@ public final class Consensus implements AutoCloseable {
         elections.start();
     }
 
+    /// Converts an exception from Ratis's start to an error that names the cause: a damaged log, the port, or the
+    /// directory.
     private IOException startFailure(Exception thrown) {
         Throwable first = thrown;
         // Ratis 3.3.0 wants to end the process only when its server cannot listen.
@@ -292,16 +299,17 @@ public final class Consensus implements AutoCloseable {
         }
     }
 
-    /// This member, as the leader must add it.
+    /// Returns this member's ID and advertised address, which the leader needs to add the member.
     public Member self() {
         return new Member(self.toString(), settings.advertised());
     }
 
-    /// Appends an entry to the log in the term in which this member leads.
+    /// Appends an entry to the Raft log asynchronously, provided that this member is the leader of the given term.
     ///
     /// @param term the term from [ConsensusListener#onLeadershipGained]; an entry that reaches the log in a later
-    ///   term has no effect
-    /// @param outcome called once, on a thread of Ratis or of the caller; must not block
+    ///     term has no effect
+    /// @param outcome the callback for the result, called once on a Ratis thread or the caller's thread; must not
+    ///     block
     public void submit(long term, byte[] entry, Consumer<Submission> outcome) {
         if (entry.length > ENTRY_BYTES_MAX) {
             outcome.accept(new Submission.TooLarge(entry.length));
@@ -324,62 +332,66 @@ public final class Consensus implements AutoCloseable {
         return watch.idleTimeBefore(term);
     }
 
-    /// Why the disk cannot store entries now, in a sentence for a user; empty if it can.
+    /// Returns an error message for the user if the disk is too full to store entries; otherwise empty.
     public Optional<String> findDiskShortage() {
         return diskSpace.findShortage();
     }
 
-    /// Like [#submit], but waits for the result.
+    /// Appends an entry to the Raft log, and blocks for up to a minute until the result is known.
     public Submission submit(long term, byte[] entry) throws InterruptedException {
         var response = new CompletableFuture<Submission>();
         submit(term, entry, response::complete);
         return Submissions.await(response, Duration.ofMinutes(1));
     }
 
-    /// Checks that this member leads and that its state contains everything acknowledged before the call.
+    /// Returns whether this member is still the leader and has applied every entry acknowledged before the call;
+    /// false after the timeout.
     ///
-    /// Sends an empty entry through the log, because Ratis's own read index may return old data.
+    /// Commits an empty entry, because Ratis's own read index may return stale data.
     public boolean readBarrier(Duration timeout) throws InterruptedException {
         return proofs.awaitProof(timeout);
     }
 
-    /// Tells the followers at once what is committed, because one of them waits for it. Otherwise they learn it
-    /// with the next entry, or after 10 ms.
+    /// Sends the commit index to the followers at once, for a follower that is waiting. By default the index is
+    /// sent with the next entry, or after 10 ms.
     public void announceCommits() {
         division().ifPresent(division -> piggybacking.flushUpTo(division.getRaftLog().getLastCommittedIndex()));
     }
 
-    /// Adds a node; it votes once it has received the log. Blocks for up to a minute; may be repeated.
+    /// Adds a Raft member, which votes after catching up with the log. Idempotent; blocks for up to a minute.
     ///
-    /// @param newestKey the node's [#newestKey]; if it lacks a key, this fails at once
+    /// @param newestKey the joiner's [#newestKey]; the call fails at once if the joiner lacks a data key
     public ChangeResult addMember(Member joiner, int newestKey) throws InterruptedException {
         updateAddress(joiner.nodeId(), joiner.address());
         return changes.add(joiner, newestKey);
     }
 
-    /// Removes a node, which may be this one. Blocks for up to a minute; may be repeated.
+    /// Removes a node, possibly this node, from the Raft members. Idempotent; blocks for up to a minute.
     public ChangeResult removeMember(String nodeId) throws InterruptedException {
         return changes.remove(nodeId);
     }
 
-    /// Transfers the leadership to a node. After [ChangeResult.Failed] read [#leader]: it may have changed anyway.
+    /// Transfers the leadership to a node. After [ChangeResult.Failed], check [#leader], because the leader may
+    /// have changed anyway.
     public ChangeResult transferLeadership(String nodeId) throws InterruptedException {
         return changes.transferLeadership(Optional.of(nodeId));
     }
 
-    /// Sets whether this member refuses transfers of the leadership, and leaves elections to the others.
+    /// Sets whether this member rejects leadership transfers and leaves starting elections to the other members.
     ///
-    /// It still votes. After Ratis's own timeout it also stands, because it may have the only complete log.
+    /// The member still votes, and still becomes a candidate after Ratis's own timeout, because no other member
+    /// may have the complete log.
     public void declineLeadership(boolean declines) {
         elections.declineLeadership(declines);
     }
 
-    /// Gives up the leadership; another member is elected.
+    /// Gives up the Raft leadership, so that another member is elected.
     public ChangeResult stepDown() throws InterruptedException {
         return changes.transferLeadership(Optional.empty());
     }
 
-    /// The present members with their last known addresses, by id; empty until the leader has added this member.
+    /// Returns the current Raft members with the last known addresses, sorted by ID; empty until the leader has
+    /// added this member.
     public List<Member> members() {
         return division().map(RaftServer.Division::getRaftConf).map(MemberChanges::members).orElse(List.of()).stream()
                 .map(member -> new Member(
@@ -387,16 +399,18 @@ public final class Consensus implements AutoCloseable {
                 .toList();
     }
 
-    /// The members, and which of them answer; unknown unless this member leads.
+    /// Returns the Raft members and the subset that responds to the leader; `Voters.UNKNOWN` unless this member is
+    /// the leader.
     public Voters voters() {
         return division()
                 .map(division -> MemberList.voters(division, generation()))
                 .orElse(Voters.UNKNOWN);
     }
 
-    /// Writes empty entries until a majority of these members has committed one, or the time is over.
+    /// Tests which members are alive, by writing empty entries until a majority of the given members has committed
+    /// a new entry or the timeout expires.
     ///
-    /// @return the members that have
+    /// @return the members that have committed a new entry; empty if this member is not the leader
     public Set<Id<Node>> probeQuorum(List<Id<Node>> members, Duration timeout) throws InterruptedException {
         Optional<RaftServer.Division> division = division();
         Set<Id<Node>> confirmedNodes = Set.of();
@@ -415,36 +429,38 @@ public final class Consensus implements AutoCloseable {
         return confirmedNodes;
     }
 
-    /// The leader's node as far as this member knows.
+    /// Returns the node ID of the leader known to this member; empty if no leader is known.
     public Optional<String> leader() {
         return info().map(DivisionInfo::getLeaderId).map(id -> Member.nodeOf(id.toString()));
     }
 
-    /// `host:port` of the leader.
+    /// Returns the leader's `host:port`; empty if the leader or the address is unknown.
     public Optional<String> leaderAddress() {
         return leader().flatMap(addressBook::address);
     }
 
-    /// Whether this member leads and has applied all entries of earlier terms.
+    /// Returns whether this member is the leader and has applied all entries of earlier terms.
     public boolean isLeader() {
         return info().filter(DivisionInfo::isLeaderReady).isPresent();
     }
 
-    /// Stores a node's new address, from the node itself or from the cluster's state.
+    /// Stores a node's new address, which comes from the node itself or from the cluster state.
     public void updateAddress(String nodeId, String address) {
         if (addressBook.put(nodeId, address)) {
             MemberNames.refreshAll();
         }
     }
 
-    /// Stores an address from another manager's book, unless the node itself has named one.
+    /// Stores a node's address from another manager's address book, unless the node itself has announced an
+    /// address.
     public void updateAddressFromPeer(String nodeId, String address) {
         if (!nodeId.equals(settings.nodeId()) && addressBook.putReportedByPeer(nodeId, address)) {
             MemberNames.refreshAll();
         }
     }
 
-    /// Follows a member, or a node that is being added, to the address that it has named itself. May block.
+    /// Stores the address that a member or a joining node has announced, and reconnects if the address has
+    /// changed. May block.
     ///
     /// @return whether the address is new
     public boolean updateSelfReportedAddress(String nodeId, String address) {
@@ -456,8 +472,8 @@ public final class Consensus implements AutoCloseable {
         return hasMoved;
     }
 
-    /// Handles a member that reports its address after a restart: reconnects at once instead of waiting for gRPC's
-    /// next attempt.
+    /// Handles a member's announcement of its address after a restart, and reconnects at once instead of waiting
+    /// for gRPC's backoff.
     public void onMemberAnnounced(String nodeId, String address) {
         if (!updateSelfReportedAddress(nodeId, address)) {
             dial(nodeId, leader().isPresent());
@@ -465,14 +481,15 @@ public final class Consensus implements AutoCloseable {
         elections.onMemberAnnounced(nodeId);
     }
 
-    /// The information for a manager that joins.
+    /// Returns the generation, data keys, addresses and members that a new manager needs to join the log.
     public JoiningInformation joiningInformation() {
         var members = new TreeSet<String>();
         members().forEach(member -> members.add(member.nodeId()));
         return new JoiningInformation(generation.number(), keys.keys(), addressBook.all(), members);
     }
 
-    /// Returns when the files are free, also if another thread has begun to close them.
+    /// Stops this member, and blocks until the log's files are released, even if another thread has begun to close
+    /// the member.
     @Override
     public synchronized void close() {
         closed = true;
@@ -487,16 +504,18 @@ public final class Consensus implements AutoCloseable {
         }
     }
 
-    /// Whether [ConsensusListener#onRemoved] was called.
+    /// Returns whether this member has detected its removal from the Raft log and called
+    /// [ConsensusListener#onRemoved].
     public boolean isRemoved() {
         return watch.isRemoved();
     }
 
-    /// Whether [#close] has begun.
+    /// Returns whether [#close] has begun.
     public boolean isClosed() {
         return closed;
     }
 
+    /// Returns Ratis's server state for this log's Raft group; empty if the server does not host the group.
     Optional<RaftServer.Division> division() {
         try {
             return Optional.of(server.getDivision(group));
@@ -509,9 +528,9 @@ public final class Consensus implements AutoCloseable {
         return division().map(RaftServer.Division::getInfo);
     }
 
-    /// Connects to the other members.
+    /// Reconnects to all other Raft members.
     ///
-    /// @param replaceOpen whether to replace connections that seem to work
+    /// @param replaceOpen whether to also replace connections that seem to work
     void dial(boolean replaceOpen) {
         members().forEach(member -> dial(RaftPeerId.valueOf(member.id()), replaceOpen));
     }
@@ -525,13 +544,13 @@ public final class Consensus implements AutoCloseable {
                 .forEach(peer -> dial(peer, replaceOpen));
     }
 
-    /// The leader's senders to the nodes that it is adding.
+    /// Returns the leader's log appenders for the nodes that are being added.
     Stream<? extends LogAppender> joinerSenders() {
         return piggybacking.senders().filter(sender -> sender.getLeaderState().isFollowerBootstrapping(sender.getFollower()));
     }
 
-    /// Has Ratis 3.3.0 examine a silent node that it is adding. By itself it may never apply its time limit, and
-    /// refuses all other changes of members meanwhile.
+    /// Makes Ratis 3.3.0 check the timeout of each unresponsive node that is being added. Otherwise Ratis may
+    /// never apply the timeout, and rejects all other membership changes meanwhile.
     void expireSilentJoiners() {
         joinerSenders()
                 .filter(sender -> sender.getFollower().getLastRpcResponseTime().elapsedTimeMs()
@@ -554,7 +573,7 @@ public final class Consensus implements AutoCloseable {
         return elections;
     }
 
-    /// Applies new rules for snapshots.
+    /// Changes the snapshot interval and the retention of old snapshots and entries.
     public void setRetention(Retention desired) {
         retention = desired;
     }
@@ -564,38 +583,40 @@ public final class Consensus implements AutoCloseable {
         return snapshots.isFullPurgePending() ? new Retention(now.snapshotEntries(), 0, 0) : now;
     }
 
-    /// Replaces the disk key; called once, between two writes of the data keys.
+    /// The callback that switches the node to a new disk key. Called once, between two writes of the data keys.
     public interface DiskKeyChange {
+        /// Puts the new disk key into use.
         void apply() throws IOException;
     }
 
-    /// Encrypts the data keys on this disk with another disk key. After a crash at any moment, the disk key in use
-    /// can read them.
+    /// Re-encrypts the data keys on this disk with another disk key. After a crash at any moment, the disk key in
+    /// use can decrypt the data keys.
     public void rotateDiskKey(EncryptionKey next, DiskKeyChange change) throws IOException {
         keys.rotateDiskKey(next, change);
     }
 
-    /// The number of the newest data key that this member has received.
+    /// Returns the number of the newest log encryption key (data key) that this member has received.
     public int newestKey() {
         return keys.keys().newestId();
     }
 
-    /// Learns the data keys and members that are new since this log was created, before it has a vote.
+    /// Updates a joining member, which has no vote yet, with the data keys and members added since the local log
+    /// was created.
     public void refreshJoiningInformation(JoiningInformation information) throws IOException {
         keys.update(known -> known.merge(information.keys()));
         access.introduce(information.members());
     }
 
-    /// Whether its own log lists this member.
+    /// Returns whether the Raft configuration in the local log contains this member.
     public boolean isListed() {
         return localMembership().includesSelf();
     }
 
-    /// Replaces the data key by one for this purpose, and deletes everything that was encrypted with the former
-    /// from all disks. The present leader does it, as soon as each member has received the key, including those
-    /// that are down now.
+    /// Requests a new data key, and the deletion from all disks of everything encrypted with the previous key. The
+    /// current leader proceeds once every member has received the key, including members that are down now.
     ///
-    /// @param purpose 0 requests nothing
+    /// @param purpose the number that identifies the rotation; another number requests another key, and 0 requests
+    ///     nothing
     public void requestKeyRotation(long purpose) {
         rotation.requestRotation(purpose);
     }
@@ -622,12 +643,13 @@ public final class Consensus implements AutoCloseable {
         snapshots.take(retention);
     }
 
-    /// The members, if this one knows them for certain.
+    /// Returns the committed list of Raft members; empty if the list is unknown or a change is in progress.
     public Optional<MemberSet> membership() {
         return division().flatMap(MemberList::membership);
     }
 
-    /// Handles another manager's list of members; believed if that manager is a member as far as this one knows.
+    /// Handles the member list that another manager reports, and detects this member's removal. Ignores a sender
+    /// that is not in the local Raft configuration.
     public void onPeerMembership(String nodeId, MemberSet peerMembers) {
         LogAdmission.LocalMembers known = localMembership();
         if (known.nodes().contains(new Id<Node>(nodeId))) {
@@ -638,7 +660,8 @@ public final class Consensus implements AutoCloseable {
         }
     }
 
-    /// Whether a node is a member as far as this one knows: a removed node may still have its certificate.
+    /// Returns whether the local Raft configuration contains a node. A certificate is no proof, because a removed
+    /// node may keep the certificate.
     public boolean isMember(String nodeId) {
         return localMembership().nodes().contains(new Id<Node>(nodeId));
     }
@@ -647,6 +670,8 @@ public final class Consensus implements AutoCloseable {
         return division().map(division -> MemberList.localMembership(division, leader())).orElse(MemberList.NO_MEMBERS);
     }
 
+    /// Authorizes the Raft calls that arrive on the shared port, and reports the calls to [Elections] and the
+    /// state machine.
     private final class Callers implements SharedPort.RaftCallHooks {
         @Override
         public boolean admits(String nodeId) {

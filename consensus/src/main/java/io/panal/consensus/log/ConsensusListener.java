@@ -3,35 +3,40 @@ package io.panal.consensus.log;
 import java.util.List;
 import java.util.Optional;
 
-/// Receives a member's events on Ratis's threads; must never block.
+/// Receives a Raft member's leadership, membership and failure events. Runs on Ratis's threads, and must never
+/// block.
 public interface ConsensusListener {
-    /// This member leads and has applied all entries of earlier terms.
+    /// Handles this member becoming the leader, after all entries of earlier terms are applied.
     void onLeadershipGained(long term);
 
-    /// This member no longer leads; entries that it submitted may or may not be committed.
+    /// Handles the end of this member's leadership. Pending entries may or may not be committed.
     void onLeadershipLost();
 
-    /// The leader has changed. While there is none, nothing can be committed.
+    /// Handles a change of the Raft leader.
+    ///
+    /// @param nodeId the new leader; empty while there is no leader, so that nothing can be committed
     void onLeaderChanged(Optional<String> nodeId);
 
-    /// A change of the members is in force.
+    /// Handles a Raft membership change that has taken effect.
     void onMembersChanged(List<Member> members);
 
-    /// Called once a second while this member leads, because nothing reports that a follower has fallen silent.
+    /// Runs once a second on the leader, for polling the followers, because no event reports an unresponsive
+    /// follower.
     default void onLeaderTick() {}
 
-    /// This member seems to have been removed. Its directory stays until the leader dismisses it.
+    /// Handles this member's apparent removal from the Raft log. The log's directory stays until the leader
+    /// dismisses the member.
     void onRemoved();
 
-    /// A manager that is not a member, as far as this one knows, has called the log: ask the known members for
-    /// their lists and pass them to [Consensus#onPeerMembership]. Called at most once a second.
+    /// Handles a Raft call from a manager that the local member list lacks. Query the known members for their
+    /// lists, and pass each list to [Consensus#onPeerMembership]. Called at most once a second.
     void onUnknownManagerCall();
 
-    /// The disk is full, and this member has stopped before anything could be damaged. Close it, and call
-    /// [Consensus#restart] when there is space.
+    /// Handles this member's protective stop on a full or unwritable disk, before any file is damaged. Close the
+    /// member, and call [Consensus#restart] when there is space.
     void onHalted(String reason);
 
-    /// This member cannot continue (failed disk, diverged state): end the process, so that the
-    /// supervisor restarts it.
+    /// Handles a fatal failure of this member, such as a failed disk or a diverged state. Exit the process, so
+    /// that the supervisor restarts the daemon.
     void onFailed(String reason);
 }

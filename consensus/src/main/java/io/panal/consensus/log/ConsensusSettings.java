@@ -4,15 +4,15 @@ import io.panal.consensus.identity.EncryptionKey;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 
-/// A member's identity, addresses and files.
+/// The identity, addresses and files of a Raft member.
 ///
-/// @param nodeId id of its node
-/// @param clusterId id of the swarm, which names the log
-/// @param listen address of the shared port
-/// @param advertised `host:port` that the other managers dial
+/// @param nodeId the ID of the member's node
+/// @param clusterId the ID of the swarm, which names the log
+/// @param listen the bind address of the shared port
+/// @param advertised the `host:port` that the other managers dial
 /// @param directory the directory for the log, snapshots, addresses and data keys
-/// @param diskKey encrypts the data keys in the directory
-/// @param retention until [Consensus#setRetention] changes it
+/// @param diskKey the key that encrypts the data keys in the directory
+/// @param retention the initial snapshot settings, which [Consensus#setRetention] can change
 public record ConsensusSettings(
         String nodeId,
         String clusterId,

@@ -3,17 +3,19 @@ package io.panal.consensus.log;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/// A file of a member's log is damaged or missing. The member must never run with these files again, because it could
-/// vote twice, or deny entries that it has acknowledged.
+/// Signals that a file of a member's Raft log is corrupt or missing. The member must never run with these files
+/// again, because the member could vote twice or deny acknowledged entries.
 public final class DamagedLogException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    /// @param damage is wrong with the file, such as "entry 7 has a wrong checksum"
+    /// Creates an exception that names the damaged file.
+    ///
+    /// @param damage the description of the damage, such as "entry 7 has a wrong checksum"
     DamagedLogException(Path file, String damage) {
         super("%s is damaged: %s".formatted(file, damage));
     }
 
-    /// @param cause its message names the file
+    /// Wraps a read failure whose message already names the damaged file.
     DamagedLogException(IOException cause) {
         super(cause.getMessage(), cause);
     }

@@ -11,21 +11,23 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// The keys that encrypt the log and its snapshots (AES-256-GCM). All members have the same keys, and entries are
-/// sent encrypted.
+/// The immutable set of keys that encrypt the Raft log and snapshots (AES-256-GCM). All members have the same
+/// keys, and entries are replicated encrypted.
 ///
-/// An encrypted record names its key, so that old entries stay readable when a new key is used. First all members
-/// receive a new key, then it is used, and finally it is settled: nothing on disk is encrypted with a former key.
+/// Each encrypted record contains its key's ID, so old entries stay readable after a rotation. A new key is first
+/// distributed to all members, then used, and finally *settled*: nothing on disk is encrypted with a previous key.
 public final class DataKeys {
-    /// Older keys are dropped: what they encrypted was deleted long ago.
+    /// Limits the retained keys. Older keys are dropped, because their data was deleted long ago.
     private static final int KEYS_MAX = 100;
 
     private final TreeMap<Integer, DataKey> keys;
     private final int activeId;
     private final int settledId;
 
-    /// @param purpose why the key was created: another number requests another key; 0 for a swarm without
-    ///   autolock
+    /// An encryption key together with the rotation request that created the key.
+    ///
+    /// @param purpose the number of the request; another number requests another key; 0 for a swarm without
+    ///     autolock
     private record DataKey(EncryptionKey key, long purpose) {}
 
     private DataKeys(Map<Integer, DataKey> keys, int used, int settled) {
@@ -37,29 +39,29 @@ public final class DataKeys {
         }
     }
 
-    /// Creates the first key.
+    /// Creates the key set of a new log, with one random key.
     public static DataKeys create() {
         return new DataKeys(Map.of(1, new DataKey(EncryptionKey.generate(), 0)), 1, 1);
     }
 
-    /// Adds a key that is not used yet; changes nothing if it is already there.
+    /// Returns a copy with an additional key that is not used yet. An existing key with that ID is kept.
     DataKeys withKey(int id, EncryptionKey key, long purpose) {
         var more = new TreeMap<>(keys);
         more.putIfAbsent(id, new DataKey(key, purpose));
         return new DataKeys(more, activeId, settledId);
     }
 
-    /// Encrypts with this key from now on.
+    /// Returns a copy that encrypts with the given key. An unknown or older ID changes nothing.
     DataKeys withActiveKey(int id) {
         return keys.containsKey(id) ? new DataKeys(keys, Math.max(activeId, id), settledId) : this;
     }
 
-    /// Records that nothing on disk is encrypted with a key before this one.
+    /// Returns a copy which records that nothing on disk is encrypted with a key older than the given key.
     DataKeys withSettledKey(int id) {
         return new DataKeys(keys, activeId, Math.max(settledId, id));
     }
 
-    /// Combines the keys of both and takes the more advanced progress.
+    /// Returns the union of two key sets, with the newer active key and the newer settled key.
     DataKeys merge(DataKeys others) {
         var all = new TreeMap<>(keys);
         all.putAll(others.keys);
@@ -74,18 +76,19 @@ public final class DataKeys {
         return activeId;
     }
 
+    /// Returns the ID of the oldest key with which data on disk may still be encrypted.
     int settledId() {
         return settledId;
     }
 
-    /// The purpose of the newest key.
+    /// Returns the number of the rotation request that created the newest key; 0 for a swarm without autolock.
     long purpose() {
         return keys.lastEntry().getValue().purpose();
     }
 
-    /// Reads the result of [#encode].
+    /// Parses keys that [#encode] has serialized.
     ///
-    /// @throws IOException if the bytes have another format
+    /// @throws IOException if the bytes are malformed
     public static DataKeys decode(byte[] encoded) throws IOException {
         var keys = new TreeMap<Integer, DataKey>();
         try (var in = new DataInputStream(new ByteArrayInputStream(encoded))) {
@@ -104,7 +107,8 @@ public final class DataKeys {
         }
     }
 
-    /// The unencrypted keys: encrypt them for this disk, or send them to another manager over mutual TLS.
+    /// Serializes the keys in plain text. Encrypt the result before writing to disk, and send the result to other
+    /// managers only over mutual TLS.
     public byte[] encode() {
         var bytes = new ByteArrayOutputStream();
         try (var out = new DataOutputStream(bytes)) {
@@ -122,7 +126,9 @@ public final class DataKeys {
         return bytes.toByteArray();
     }
 
-    /// @param associatedData data that must be equal when the content is decrypted; not part of the result
+    /// Encrypts content with the active key, and prefixes the key's ID.
+    ///
+    /// @param associatedData the authenticated data that must be equal at decryption; not part of the result
     byte[] seal(byte[] content, byte[] associatedData) {
         byte[] sealed = requireKey(activeId).seal(content, associatedData);
         return ByteBuffer.allocate(Integer.BYTES + sealed.length)
@@ -131,13 +137,15 @@ public final class DataKeys {
                 .array();
     }
 
-    /// Whether these keys include the one that encrypted the content.
+    /// Returns whether this set contains the key needed to decrypt a record.
     boolean canOpen(byte[] sealed) {
         return sealed.length >= Integer.BYTES
                 && keys.containsKey(ByteBuffer.wrap(sealed).getInt());
     }
 
-    /// @throws IOException if the key is missing or the content was changed
+    /// Decrypts and authenticates a record that [#seal] has encrypted.
+    ///
+    /// @throws IOException if the key is missing or the content was modified
     byte[] open(byte[] sealed, byte[] associatedData) throws IOException {
         if (sealed.length < Integer.BYTES) {
             throw new IOException("a sealed record is cut");

@@ -2,7 +2,7 @@ package io.panal.consensus.log;
 
 import java.io.IOException;
 
-/// The disk has too little space to open the log. The message is for the user.
+/// Signals that the disk is too full, or otherwise unwritable, to open the Raft log. The message is for the user.
 public final class DiskFullException extends IOException {
     private static final long serialVersionUID = 1L;
 

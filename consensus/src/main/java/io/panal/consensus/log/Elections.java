@@ -25,26 +25,30 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 
-/// Carries out what [Candidacy] decides: reads Ratis's state, probes hosts, and starts elections.
+/// Executes the election decisions of [Candidacy]: reads Ratis's state, probes the leader's host, and starts Raft
+/// elections.
 final class Elections implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(Elections.class.getName());
     private static final int PROBE_MILLIS = 300;
-    /// Enough for two probes on a busy host; the candidate waits for 3 s.
+    /// Limits the delay of a pre-vote response while the leader is probed. Allows two probes on a busy host; the
+    /// candidate waits for 3 s.
     private static final int PRE_VOTE_DELAY_MILLIS_MAX = 1500;
 
     private final Supplier<Optional<RaftServer.Division>> division;
     private final Function<String, Optional<String>> address;
-    /// Keeps the order of the effects, and the actor's thread away from Ratis's locks.
+    /// Executes the effects of [Candidacy] in order, so that the actor's thread never waits for Ratis's locks.
     private final ExecutorService effectExecutor = Executors.newSingleThreadExecutor(
             Thread.ofPlatform().name("election-steps").daemon().factory());
-    /// Opens when the pre-votes that wait now may be answered.
+    /// Blocks the pending pre-vote requests until this member may respond.
     private final AtomicReference<CountDownLatch> preVoteLatch = new AtomicReference<>(new CountDownLatch(1));
 
     private final ActorLoop<Candidacy.Event, Candidacy.Effect> loop;
     private volatile boolean isDeclining;
 
-    /// @param address returns a node's `host:port`
-    /// @param onFailure receives the reason why elections are no longer started
+    /// Creates the election actor of a member, without starting the actor.
+    ///
+    /// @param address the lookup of a node's `host:port`
+    /// @param onFailure the callback for the reason why elections can no longer be started
     Elections(
             String nodeId,
             Supplier<Optional<RaftServer.Division>> division,
@@ -62,12 +66,13 @@ final class Elections implements AutoCloseable {
         pollState();
     }
 
-    /// Checks Ratis's state; the leader may be silent or gone.
+    /// Reports Ratis's current role and leader to [Candidacy], which detects a silent or missing leader.
     void pollState() {
         loop.post(readState());
     }
 
-    /// Called on Ratis's threads, in the middle of its change.
+    /// Polls Ratis's state on a new thread after a leader change, because Ratis calls this in the middle of the
+    /// change.
     void onLeaderChanged() {
         Thread _ = Thread.ofVirtual().name("look").start(this::pollState);
     }
@@ -92,7 +97,8 @@ final class Elections implements AutoCloseable {
         loop.post(new Candidacy.VoteRequested(new Id<>(nodeId)));
     }
 
-    /// Returns when this member has probed its leader, so that Ratis answers the pre-vote with that knowledge.
+    /// Blocks a pre-vote request until this member has probed the leader, so that Ratis's response reflects the
+    /// probe's result.
     void onPreVoteRequested(String nodeId) {
         CountDownLatch decided = preVoteLatch.get();
         loop.post(new Candidacy.PreVoteRequested(new Id<>(nodeId)));
@@ -155,7 +161,8 @@ final class Elections implements AutoCloseable {
                 : info.isCandidate() ? Candidacy.Role.CANDIDATE : Candidacy.Role.FOLLOWER;
     }
 
-    /// Tries to connect to a node's port: its kernel answers even if the process is busy.
+    /// Tests whether a node is alive by opening a TCP connection. The node's kernel responds even if the process
+    /// is busy.
     private Candidacy.ProbeResult probe(Id<Node> node) {
         Optional<String> place = address.apply(node.value());
         if (place.isEmpty()) {

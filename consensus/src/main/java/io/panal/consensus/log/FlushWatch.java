@@ -8,15 +8,16 @@ import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.server.RaftServer;
 
-/// Makes a leader step down when its disk has stopped completing writes.
+/// Makes a leader step down when the local disk no longer completes writes.
 ///
 /// Ratis commits nothing that the leader has not flushed, but keeps sending heartbeats, so no follower would start
-/// an election. This has its own thread, because that of [MemberWatch] writes to the same disk.
+/// an election. Runs on a dedicated thread, because the thread of [MemberWatch] writes to the same disk.
 final class FlushWatch {
     private static final System.Logger LOG = System.getLogger(FlushWatch.class.getName());
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
-    /// This leaves the next leader enough of a fenced task's lease to renew it.
+    /// The time for which an entry may stay unflushed before the leader steps down. Short enough that the next
+    /// leader can still renew a fenced task's lease.
     private static final Duration STALL_TIMEOUT = Duration.ofSeconds(8);
 
     private final Consensus consensus;
@@ -53,7 +54,8 @@ final class FlushWatch {
         }
     }
 
-    /// Returns the index of the oldest entry that is not on the disk; empty if this member does not lead.
+    /// Returns the index of the oldest entry not yet flushed to disk; empty if all entries are flushed or this
+    /// member is not the leader.
     private Optional<Long> findFirstUnflushed() {
         try {
             return consensus

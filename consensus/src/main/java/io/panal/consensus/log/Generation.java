@@ -15,13 +15,14 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.impl.ServerImplUtils;
 import org.apache.ratis.server.raftlog.LogProtoUtils;
 
-/// The log's generation: how often the swarm was recreated from one manager. Each generation has its own log name.
+/// The generation of the Raft log, which increases each time the swarm is recreated from one manager.
 ///
-/// Managers of the former generation use another name, so they can neither be elected in the new one nor write to it,
-/// even if they are a majority.
+/// Each generation has a separate Raft group ID, so managers of a previous generation can neither be elected in
+/// the new generation nor write there, even as a majority.
 ///
 /// @param number the generation's number, from 1
 record Generation(long number) {
+    /// Loads the stored generation, by default 1, and completes an interrupted rename of the log's directory.
     static Generation load(ConsensusSettings settings) throws IOException {
         Optional<byte[]> saved = new DurableFile(settings.generationFile()).load();
         var generation = new Generation(saved.map(bytes -> Long.parseLong(new String(bytes, StandardCharsets.UTF_8)))
@@ -39,15 +40,15 @@ record Generation(long number) {
         new DurableFile(settings.generationFile()).save(Long.toString(number).getBytes(StandardCharsets.UTF_8));
     }
 
-    /// Records beside a log that the swarm was recreated without it.
+    /// Records in a log's directory that the swarm was recreated without this log, as the given generation.
     static void markSuperseded(Path directory, long newGeneration) throws IOException {
         supersededMarker(directory).save(Long.toString(newGeneration).getBytes(StandardCharsets.UTF_8));
     }
 
-    /// Raises a closed log's generation above the one that replaced it, so that nobody stops because of the former
-    /// generation, and none of its members is asked. Safe to repeat until the swarm is recreated.
+    /// Raises a closed log's generation above the generation that superseded the log, so that the other generation
+    /// stops no manager and its members are not contacted. Idempotent until the swarm is recreated.
     ///
-    /// @return false if the log was not replaced
+    /// @return false if the log was not superseded
     static boolean raiseAboveSuccessor(ConsensusSettings settings) throws IOException {
         Optional<byte[]> by = supersededMarker(settings.directory()).load();
         if (by.isEmpty()) {
@@ -66,10 +67,10 @@ record Generation(long number) {
         return new DurableFile(directory.resolve("overtaken"));
     }
 
-    /// Converts the closed log to the next generation with one member. A crash in between leaves a log of the next
-    /// generation without a leader, from which the swarm can be recreated again.
+    /// Converts the closed log to the next generation with one member. A crash in between leaves a leaderless log
+    /// of the next generation, from which the swarm can be recreated again.
     ///
-    /// @param index index of the change of members, higher than all others in the log
+    /// @param index the index of the membership change, higher than that of all other changes in the log
     void advanceAsSoleMember(ConsensusSettings settings, RaftPeer self, long term, long index) throws IOException {
         var next = new Generation(number + 1);
         next.save(settings);
@@ -80,7 +81,8 @@ record Generation(long number) {
         supersededMarker(settings.directory()).remove();
     }
 
-    /// Renames the log's directory from its former generation.
+    /// Renames the log's directory from the previous generation's group ID to this generation's group ID, if
+    /// needed.
     private void renameLogDirectory(ConsensusSettings settings) throws IOException {
         if (Files.exists(directory(settings)) || !Files.exists(settings.logDirectory())) {
             return;

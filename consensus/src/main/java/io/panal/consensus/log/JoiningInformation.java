@@ -10,11 +10,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// What a member sends to a manager that is about to join: the keys of the log and the members' addresses.
+/// The data that a manager needs to join the Raft log: the encryption keys, and the members with their addresses.
 ///
-/// @param generation generation of the log, see [Consensus#generation]
-/// @param addresses `host:port` by node, including former members
-/// @param members present members: the joining manager accepts only one of them as its first leader
+/// @param generation the generation of the log, see [Consensus#generation]
+/// @param addresses the `host:port` by node ID, including previous members
+/// @param members the node IDs of the current members; the joining manager accepts no other node as its first
+///     leader
 public record JoiningInformation(long generation, DataKeys keys, Map<String, String> addresses, Set<String> members) {
     private static final int MEMBERS_MAX = 1000;
 
@@ -23,7 +24,7 @@ public record JoiningInformation(long generation, DataKeys keys, Map<String, Str
         members = Set.copyOf(members);
     }
 
-    /// Contains unencrypted data keys: send it only over mutual TLS.
+    /// Serializes this information with the data keys in plain text. Send the result only over mutual TLS.
     public byte[] encode() {
         var bytes = new ByteArrayOutputStream();
         try (var out = new DataOutputStream(bytes)) {
@@ -46,9 +47,9 @@ public record JoiningInformation(long generation, DataKeys keys, Map<String, Str
         return bytes.toByteArray();
     }
 
-    /// Reads the result of [#encode].
+    /// Parses joining information that [#encode] has serialized.
     ///
-    /// @throws IOException if the bytes have another format
+    /// @throws IOException if the bytes are malformed
     public static JoiningInformation decode(byte[] encoded) throws IOException {
         try (var in = new DataInputStream(new ByteArrayInputStream(encoded))) {
             long generation = in.readLong();

@@ -13,11 +13,11 @@ import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.server.RaftServer;
 
-/// Proposes the steps of [KeyRotation] while this member leads.
+/// Rotates the log's encryption keys on the leader, by proposing each step of [KeyRotation] as a log entry.
 final class KeyProposals {
     private static final System.Logger LOG = System.getLogger(KeyProposals.class.getName());
-    /// Together larger than a segment of the log, so that every member begins a new one: only whole segments are
-    /// deleted.
+    /// The number of filler entries written before data under a previous key is deleted. Together the entries
+    /// exceed a log segment, so every member begins a new segment; only whole segments can be deleted.
     private static final int PADDING_ENTRIES = 7;
 
     private static final int PADDING_BYTES = 5 << 18;
@@ -25,7 +25,7 @@ final class KeyProposals {
     private final KeyRing ring;
     private final Submissions submissions;
     private final AtomicBoolean inProgress = new AtomicBoolean();
-    /// The newest key of each node that is being added.
+    /// The ID of the newest data key of each node that is being added.
     private final Queue<Integer> joinerKeyIds = new ConcurrentLinkedQueue<>();
 
     private volatile long desiredPurpose;
@@ -36,19 +36,21 @@ final class KeyProposals {
         this.submissions = submissions;
     }
 
-    /// @param purpose 0 requests nothing
+    /// Requests a rotation of the data key.
+    ///
+    /// @param purpose the number that identifies the rotation; 0 requests nothing
     void requestRotation(long purpose) {
         desiredPurpose = purpose;
     }
 
-    /// Members with the log up to this index have received the newest key.
+    /// Records the log index that a member must have reached to hold the newest data key.
     void onKeyReceived(long index) {
         newestKeyIndex = index;
     }
 
-    /// Delays new keys while a node is being added, until [#release].
+    /// Delays the use of new data keys while a node is being added, until [#release].
     ///
-    /// @param joinerKeyId the newest key that the node has
+    /// @param joinerKeyId the ID of the node's newest data key
     /// @return false if the node lacks a key; then nothing is delayed
     boolean holdForJoiner(int joinerKeyId) {
         // Registered before the check, so that a new key is either seen here or waits.
@@ -60,11 +62,13 @@ final class KeyProposals {
         return mayJoin;
     }
 
+    /// Ends the delay of key rotation that [#holdForJoiner] began for a joining node.
     void release(int joinerKeyId) {
         boolean _ = joinerKeyIds.remove(joinerKeyId);
     }
 
-    /// Checks for the next step; call this repeatedly on the leader.
+    /// Proposes the next step of the key rotation, if a step is due and none is in flight. Call this periodically
+    /// on the leader.
     void proposeNextStep(RaftServer.Division division) {
         if (inProgress.get()) {
             return;

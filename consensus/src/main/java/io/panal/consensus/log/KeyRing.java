@@ -6,7 +6,8 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/// This member's data keys, stored encrypted with the disk key. Both may change while the member runs.
+/// Stores this member's data keys in a file encrypted with the disk key. Both kinds of key may change while the
+/// member runs.
 final class KeyRing {
     private static final byte[] ASSOCIATED_DATA = {'k'};
 
@@ -20,20 +21,22 @@ final class KeyRing {
         diskKey = settings.diskKey();
     }
 
-    /// Stores a new member's keys.
+    /// Creates a key ring with the given data keys, and writes the encrypted key file.
     static KeyRing create(ConsensusSettings settings, DataKeys keys) throws IOException {
         KeyRing ring = new KeyRing(settings, keys);
         ring.file().save(ring.encryptKeys(ring.diskKey));
         return ring;
     }
 
-    /// @throws IOException also if the directory contains no keys, or the disk key cannot decrypt them
+    /// Reads and decrypts the data key file, and recovers from an interrupted change of the disk key.
+    ///
+    /// @throws IOException also if the directory contains no keys, or the disk key cannot decrypt the file
     static KeyRing load(ConsensusSettings settings) throws IOException {
         Optional<byte[]> saved = new DurableFile(settings.dataKeysFile()).load();
         if (saved.isEmpty()) {
             throw new IOException(settings.directory() + " holds no log");
         }
-        // After a crash during a change, either the former or the next disk key is in use.
+        // After a crash during a change, either the previous or the next disk key is in use.
         DurableFile next = new DurableFile(settings.nextDataKeysFile());
         Optional<byte[]> opened = tryDecrypt(settings, saved.get());
         if (opened.isEmpty() && next.load().isPresent()) {
@@ -59,7 +62,7 @@ final class KeyRing {
         return keys;
     }
 
-    /// Changes the keys; they are on disk when this returns.
+    /// Updates the data keys and stores the result durably. Keeps the previous keys if the write fails.
     synchronized void update(UnaryOperator<DataKeys> step) throws IOException {
         DataKeys before = keys;
         keys = step.apply(before);
@@ -71,8 +74,8 @@ final class KeyRing {
         }
     }
 
-    /// Encrypts the keys with another disk key, which is put into use in between; one of the two can read them at
-    /// every moment.
+    /// Re-encrypts the data keys with another disk key, which the callback activates between two writes. At every
+    /// moment, the active disk key can decrypt a stored copy.
     synchronized void rotateDiskKey(EncryptionKey next, Consensus.DiskKeyChange activation) throws IOException {
         DurableFile after = new DurableFile(settings.nextDataKeysFile());
         after.save(encryptKeys(next));

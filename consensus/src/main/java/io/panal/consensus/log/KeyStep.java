@@ -6,24 +6,26 @@ import java.nio.ByteBuffer;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.raftlog.RaftLog;
 
-/// An entry of the log that changes the data keys.
+/// A Raft log entry with one step of a data key rotation.
 ///
-/// All members receive a key before one uses it: a member that is down delays the change until it returns or is
-/// removed.
+/// All members receive a key before any member uses the key, so a member that is down delays the rotation until
+/// its return or removal.
 sealed interface KeyStep {
-    /// Adds a key for later use; this entry is encrypted with the former key.
+    /// Distributes a new data key for later use. This entry is encrypted with the previous key.
     ///
-    /// @param purpose see [DataKeys]
+    /// @param purpose the number of the rotation request, see [DataKeys]
     record Know(int id, EncryptionKey key, long purpose) implements KeyStep {}
 
-    /// Encrypts everything with this key from here on.
+    /// Activates a distributed data key, which encrypts everything after this entry.
     record Use(int id) implements KeyStep {}
 
-    /// Deletes everything that was encrypted before the key was used from every disk; a snapshot replaces it.
+    /// Makes every member replace all data encrypted with older keys by a new snapshot.
     record Settle(int id) implements KeyStep {}
 
+    /// Returns the ID of the data key to which this step applies.
     int id();
 
+    /// Serializes the step as a type byte and the key ID, plus the purpose and key material for a new key.
     default byte[] encode() {
         return switch (this) {
             case Know(int id, EncryptionKey key, long purpose) ->
@@ -45,6 +47,9 @@ sealed interface KeyStep {
                 .array();
     }
 
+    /// Parses a serialized key rotation step.
+    ///
+    /// @throws IOException if the type byte is unknown
     static KeyStep decode(byte[] encoded) throws IOException {
         ByteBuffer in = ByteBuffer.wrap(encoded);
         byte kind = in.get();
@@ -62,8 +67,8 @@ sealed interface KeyStep {
         };
     }
 
-    /// Returns the known keys and those in the log from an index on. Uncommitted entries may be replaced, so use the
-    /// result only to try keys, and do not store it.
+    /// Returns the known keys plus the keys distributed in the log from an index on. Uncommitted entries may be
+    /// replaced, so use the result only to attempt decryption, and never store the result.
     static DataKeys collectKeys(RaftLog log, long from, DataKeys known) throws IOException {
         DataKeys keys = known;
         for (long index = Math.max(from, log.getStartIndex()); index < log.getNextIndex(); index++) {
@@ -81,6 +86,7 @@ sealed interface KeyStep {
         return keys;
     }
 
+    /// Returns the key set that results from this rotation step.
     default DataKeys applyTo(DataKeys keys) {
         return switch (this) {
             case Know(int id, EncryptionKey key, long purpose) -> keys.withKey(id, key, purpose);

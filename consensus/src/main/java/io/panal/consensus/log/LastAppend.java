@@ -6,14 +6,15 @@ import java.util.Optional;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 
-/// Remembers since when a follower's log has not grown, by this host's monotonic clock. Thread-safe.
+/// Tracks the time since a follower's log last grew, by this host's monotonic clock. Thread-safe.
 ///
-/// A new leader has every committed entry, so all commits of its predecessors were proposed before that time.
+/// A new leader has every committed entry, so all commits of previous leaders were proposed before that moment.
 final class LastAppend {
     private Optional<TermIndex> last = Optional.empty();
     private Stopwatch age = Stopwatch.start();
 
-    /// Looks at the end of the log. Call it regularly while this member does not lead.
+    /// Restarts the idle timer if the log's last entry has changed. Call this periodically while this member is
+    /// not the leader.
     synchronized void observe(RaftLog log) {
         Optional<TermIndex> end = Optional.ofNullable(log.getLastEntryTermIndex());
         if (!end.equals(last)) {
@@ -22,7 +23,8 @@ final class LastAppend {
         }
     }
 
-    /// Returns a lower bound for the age of all entries before a term; zero if one came after the last look.
+    /// Returns a lower bound for the age of all entries before a term; zero if such an entry arrived after the
+    /// last call of [#observe].
     synchronized Duration ageBefore(long term, RaftLog log) {
         boolean precedesTerm = last.filter(
                         entry -> entry.getTerm() < term && entry.equals(log.getTermIndex(entry.getIndex())))

@@ -7,9 +7,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/// Proves that this member leads, by committing an empty entry, for which a majority must follow it.
+/// Implements read barriers: proves that this member is still the leader by committing an empty entry, which needs
+/// a majority.
 ///
-/// One entry answers all requests that came before it was sent, so a thousand readers cost no more than a few.
+/// One entry serves all requests that arrived before the entry was sent, so a thousand readers cost no more than a
+/// few.
 final class LeadershipProofs {
     private final Submissions submissions;
     private @Nullable CompletableFuture<Boolean> inFlightProof;
@@ -19,7 +21,10 @@ final class LeadershipProofs {
         this.submissions = submissions;
     }
 
-    /// @return whether this member led after the call and has applied everything acknowledged before it
+    /// Blocks until an empty entry sent after this call is committed, or the timeout expires.
+    ///
+    /// @return whether this member was the leader after the call, and has applied everything acknowledged before
+    ///     the call
     boolean awaitProof(Duration timeout) throws InterruptedException {
         try {
             return requestProof().get(timeout.toNanos(), TimeUnit.NANOSECONDS);

@@ -9,15 +9,17 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/// Calls the [LogAdmission], which is not thread-safe, from many threads.
+/// Decides which managers may make Raft calls to this member, as a thread-safe wrapper around [LogAdmission].
 final class LogAccess {
     private final Stopwatch uptime = Stopwatch.start();
     private final LogAdmission admission;
     private final Predicate<String> wasEverMember;
     private final Runnable refreshMembership;
 
-    /// @param membersAtJoin members when this one joined; empty if unknown
-    /// @param refreshMembership asks the known members for their lists; must not block
+    /// Creates the access check for a member's Raft calls.
+    ///
+    /// @param membersAtJoin the members' node IDs when this member joined; empty if unknown
+    /// @param refreshMembership the callback that queries the known members for their member lists; must not block
     LogAccess(Set<String> membersAtJoin, Predicate<String> wasEverMember, Runnable refreshMembership) {
         admission = new LogAdmission(ids(membersAtJoin));
         this.wasEverMember = wasEverMember;
@@ -30,6 +32,7 @@ final class LogAccess {
         return ids;
     }
 
+    /// Returns whether a node may make Raft calls, and triggers a refresh of the member list if needed.
     boolean admits(String nodeId, LogAdmission.LocalMembers known) {
         LogAdmission.Verdict verdict;
         synchronized (this) {
@@ -41,11 +44,12 @@ final class LogAccess {
         return verdict.isAdmitted();
     }
 
+    /// Records the members that the leader has listed for this joining member.
     synchronized void introduce(Set<String> members) {
         admission.setMembersAtJoin(ids(members));
     }
 
-    /// Handles a known member's list of members.
+    /// Records the member list that a known member has reported.
     synchronized void onPeerMembership(MemberSet peerMembers) {
         Set<Id<Node>> nodes = new TreeSet<>();
         peerMembers.members().forEach(member -> nodes.add(new Id<>(Member.nodeOf(member))));

@@ -22,13 +22,15 @@ import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.ratis.util.MD5FileUtil;
 
-/// Checks a member's files before Ratis opens them, because Ratis passes over some kinds of damage and does not name
-/// the file for others. A snapshot's content is checked while it is loaded.
+/// Validates a member's files before Ratis opens the log, because Ratis ignores some kinds of corruption and does
+/// not name the file for others. A snapshot's content is validated later, during loading.
 final class LogCheck {
     private static final System.Logger LOG = System.getLogger(LogCheck.class.getName());
 
     private LogCheck() {}
 
+    /// Validates the member's key file, ID, log segments, vote and member list.
+    ///
     /// @throws DamagedLogException for the first file that is damaged or missing
     static void verify(ConsensusSettings settings) throws IOException {
         for (Path path : List.of(settings.dataKeysFile(), settings.memberIdFile(), settings.generationFile())) {
@@ -65,7 +67,8 @@ final class LogCheck {
         }
     }
 
-    /// The list of members has their first addresses, and they announce later ones.
+    /// Deletes a corrupt address book. The addresses are recoverable: the member list has the initial addresses,
+    /// and members announce later changes.
     private static void dropIfUnreadable(Path addresses) throws IOException {
         try {
             var _ = load(addresses);
@@ -75,7 +78,8 @@ final class LogCheck {
         }
     }
 
-    /// @return its index; -1 if there is none
+    /// Returns the log index of the newest snapshot, or -1 if there is none. Also repairs unreadable checksum
+    /// files.
     private static long newestSnapshotIndex(Path directory) throws IOException {
         long newest = -1;
         for (Path file : Directories.listIfPresent(directory)) {
@@ -92,7 +96,8 @@ final class LogCheck {
         return newest;
     }
 
-    /// Ratis finds no snapshot at all if it cannot read one digest. The snapshot's encryption proves its content.
+    /// Recomputes a snapshot's MD5 file if missing or unreadable, because one such file makes Ratis find no
+    /// snapshot at all. The encryption still authenticates the snapshot's content.
     private static void repairChecksumFile(Path snapshot) throws IOException {
         boolean isReadable;
         try {
@@ -105,7 +110,10 @@ final class LogCheck {
         }
     }
 
-    /// @return the term of the last entry; -1 if there is none
+    /// Validates that the log segments are intact, follow the snapshot without gaps, and reach the index recorded
+    /// by [LogExtent].
+    ///
+    /// @return the term of the last entry; -1 if there is no entry
     private static long verifySegments(Path directory, long snapshot, Path extent) throws IOException {
         List<SegmentFile> segments = Directories.listIfPresent(directory).stream()
                 .flatMap(file -> SegmentFile.of(file).stream())
@@ -134,9 +142,10 @@ final class LogCheck {
         return term;
     }
 
-    /// The file has no checksum, but its term is never lower than an entry's.
+    /// Validates Ratis's file with the term and vote. The file has no checksum, but the stored term is never lower
+    /// than an entry's term.
     ///
-    /// @param lastEntryTerm the term of the last entry; -1 if there is none
+    /// @param lastEntryTerm the term of the last entry; -1 if there is no entry
     private static void verifyVote(Path file, long lastEntryTerm) throws IOException {
         if (!Files.exists(file)) {
             throw new DamagedLogException(file, "it is missing");
@@ -152,9 +161,9 @@ final class LogCheck {
         }
     }
 
-    /// The file has no checksum, but contains each member's name twice.
+    /// Validates Ratis's file with the member list. The file has no checksum, but contains each member's ID twice.
     ///
-    /// @param isNeeded whether the log may lack the entry that lists the members
+    /// @param isNeeded whether the file must exist, because the log may lack the entry that lists the members
     private static void verifyMembers(Path file, boolean isNeeded) throws IOException {
         if (!Files.exists(file)) {
             if (isNeeded) {

@@ -6,28 +6,30 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/// Checks the free disk space for a member's log. A write to a full disk destroys the file with term and vote, so the
-/// member stops, or does not start, before that.
+/// Checks the free disk space for a member's Raft log. A write to a full disk destroys the file with the term and
+/// vote, so the member stops, or does not start, before the disk is full.
 ///
 /// @param directory the member's directory
 public record LogDiskSpace(Path directory) {
     private static final long FREE_BYTES_MIN = 48L << 20;
-    /// More than the limit for stopping, so that small changes of other programs' files do not stop and start the
-    /// member repeatedly.
+    /// The free space needed to restart after a shortage. Exceeds the limit for stopping, so that small changes in
+    /// other programs' files do not make the member flap.
     private static final long FREE_BYTES_TO_RESUME = 64L << 20;
     private static final int RESERVE_BYTES = 8 << 20;
 
-    /// Returns the problem in a sentence for a user; empty if there is enough space.
+    /// Returns an error message for the user if less than 48 MiB are free; otherwise empty.
     public Optional<String> findShortage() {
         return findShortageBelow(FREE_BYTES_MIN);
     }
 
-    /// Like [#findShortage], for a member that stopped because of it.
+    /// Returns an error message like [#findShortage], but with the higher threshold for restarting a member that a
+    /// full disk has stopped.
     public Optional<String> findShortageForRestart() {
         return findShortageBelow(FREE_BYTES_TO_RESUME);
     }
 
-    /// Returns a sentence for a user if the disk refuses writes although it has room. Blocks on a frozen disk.
+    /// Returns an error message for the user if the disk rejects writes despite free space. Blocks on a frozen
+    /// disk.
     public Optional<String> findWriteFailure() {
         return WriteProbe.findFailure(directory)
                 .map(reason -> "the disk of %s takes no writes: %s".formatted(directory, reason));
@@ -48,7 +50,7 @@ public record LogDiskSpace(Path directory) {
                         .formatted(directory, free >> 20, bytes >> 20));
     }
 
-    /// Reserves space with a file, which is deleted when the disk is full.
+    /// Creates a ballast file of 8 MiB, if space allows. The file is deleted to free space when the disk is full.
     void reserveSpace() throws IOException {
         if (!Files.exists(reserveFile()) && freeBytes() > FREE_BYTES_MIN + RESERVE_BYTES) {
             Files.write(reserveFile(), new byte[RESERVE_BYTES]);
@@ -59,7 +61,8 @@ public record LogDiskSpace(Path directory) {
         Files.deleteIfExists(reserveFile());
     }
 
-    /// A directory that does not exist yet will be on its parent's file system.
+    /// Returns the usable bytes on the directory's file system. Uses the nearest existing parent if the directory
+    /// does not exist yet.
     private long freeBytes() {
         Path there = directory;
         while (!Files.exists(there) && there.getParent() != null) {

@@ -10,9 +10,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.apache.ratis.server.raftlog.RaftLog;
 
-/// Notes beside the log how far it certainly reaches, because a log that has lost its end looks complete.
+/// Records in a separate file the index that the Raft log has certainly reached, because a truncated log looks
+/// complete.
 ///
-/// The note is not flushed: an older one, or none, only finds less. It holds the index and its complement.
+/// The file holds the index and its complement. There is no fsync: a stale or missing record only detects less
+/// damage.
 final class LogExtent {
     private static final System.Logger LOG = System.getLogger(LogExtent.class.getName());
     private static final int BYTES = 2 * Long.BYTES;
@@ -24,7 +26,7 @@ final class LogExtent {
         this.file = file;
     }
 
-    /// The noted index; -1 if there is no readable note.
+    /// Returns the recorded log index; -1 if the file is missing or corrupt.
     static long read(Path file) throws IOException {
         var note = ByteBuffer.wrap(Files.exists(file) ? Files.readAllBytes(file) : new byte[0]);
         return note.remaining() == BYTES && note.getLong(0) == ~note.getLong(Long.BYTES)
@@ -32,7 +34,8 @@ final class LogExtent {
                 : RaftLog.INVALID_LOG_INDEX;
     }
 
-    /// Notes the last entry that is both committed and on this disk; no leader removes that one.
+    /// Records the index of the last entry that is both committed and flushed to this disk. No leader truncates
+    /// such an entry.
     synchronized void recordLastIndex(RaftLog log) {
         long index = Math.min(log.getLastCommittedIndex(), log.getFlushIndex());
         if (index <= recordedIndex) {

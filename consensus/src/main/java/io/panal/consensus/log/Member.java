@@ -4,18 +4,20 @@ import java.io.IOException;
 import java.net.Socket;
 import java.time.Duration;
 
-/// A member of the log.
+/// A member of the Raft log.
 ///
-/// @param id `NODE.n`: the node, and a number for each time that it joined, because an emptied log must not
-///   return under its former id
-/// @param address `host:port` for other managers
+/// @param id the member ID `NODE.n`: the node ID and a new number for each join, because an emptied log must not
+///     return under the previous ID
+/// @param address the `host:port` that other managers dial
 public record Member(String id, String address) {
-    /// The member's node.
+    /// Returns the ID of the member's node, which is the member ID up to the dot.
     public String nodeId() {
         return nodeOf(id);
     }
 
-    /// Connects to the member's port, and closes the connection.
+    /// Tests that the member's port is reachable, by opening and closing a TCP connection.
+    ///
+    /// @throws IOException if the connection fails or the address is malformed
     public void probe(Duration timeout) throws IOException {
         try (var socket = new Socket()) {
             socket.connect(MemberNames.socketAddress(address), (int) timeout.toMillis());

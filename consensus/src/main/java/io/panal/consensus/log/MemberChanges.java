@@ -30,7 +30,7 @@ import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 
-/// Changes the members and the leader, one change at a time.
+/// Executes Raft membership changes and leadership transfers, one at a time.
 final class MemberChanges {
     private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(60);
     private static final long TRANSFER_MILLIS = 5000;
@@ -49,10 +49,13 @@ final class MemberChanges {
         this.rotation = rotation;
     }
 
-    /// @param newestKey the newest data key that the node has
+    /// A node that is being added to the Raft members.
+    ///
+    /// @param newestKey the ID of the node's newest data key
     private record Joiner(RaftPeer peer, int newestKey) {}
 
-    /// Stores the address in the field for the admin address: Ratis's own address field contains the member's name.
+    /// Converts a member to a Ratis peer. The `host:port` is stored as the admin address, because Ratis's own
+    /// address field holds the member's resolvable name.
     static RaftPeer toRaftPeer(Member member) {
         return RaftPeer.newBuilder()
                 .setId(member.id())
@@ -79,7 +82,9 @@ final class MemberChanges {
         return execute(MembershipChange.forRemoval(new Id<>(nodeId)), Optional.empty());
     }
 
-    /// @param joining the node to add to the present members
+    /// Runs the steps of a membership change, and blocks until the change has a result.
+    ///
+    /// @param joining the node to add to the current members; empty for a removal
     private ChangeResult execute(MembershipChange change, Optional<Joiner> joining) throws InterruptedException {
         Stopwatch since = Stopwatch.start();
         MembershipChange.Event event = readMembership();
@@ -170,6 +175,7 @@ final class MemberChanges {
         };
     }
 
+    /// Transfers the leadership to the given node, or steps down if no node is given.
     ChangeResult transferLeadership(Optional<String> nodeId) throws InterruptedException {
         Optional<RaftPeerId> target = Optional.empty();
         if (nodeId.isPresent()) {

@@ -11,14 +11,14 @@ import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 
-/// Ratis's connections to the other members, one each.
+/// Retries and replaces Ratis's connections to the other members, one for each member.
 ///
-/// @param server the connections' owner
+/// @param server the Ratis server that owns the connections
 record MemberConnections(RaftServer server) {
     private static final System.Logger LOG = System.getLogger(MemberConnections.class.getName());
 
-    /// Retries a failed connection at once; gRPC would wait for up to two minutes. Keeps a working connection,
-    /// because a vote may be in progress on it.
+    /// Retries a failed connection at once, where gRPC would back off for up to two minutes. Keeps a working
+    /// connection, which may be carrying a vote.
     void retry(RaftPeerId member) {
         if (!(server.getServerRpc() instanceof GrpcServicesImpl services)) {
             return;
@@ -35,8 +35,8 @@ record MemberConnections(RaftServer server) {
         }
     }
 
-    /// Closes a connection and opens another. After a host or route has failed, nothing else notices it soon: the
-    /// kernel waits for up to two minutes between its attempts.
+    /// Closes and reopens the connection to a member. Nothing else detects a failed host or route quickly: the
+    /// kernel waits for up to two minutes between retransmissions.
     void replace(RaftPeerId member) {
         server.getServerRpc().handleException(member, new IOException("dialled anew"), true);
     }

@@ -2,29 +2,36 @@ package io.panal.consensus.log;
 
 import java.util.Optional;
 
-/// Events from the state machine and the watch.
+/// Receives a Raft member's internal events from Ratis's state machine and from the periodic checks.
 interface MemberEvents {
+    /// Handles this member becoming the leader, with all entries of earlier terms applied.
     void onLeaderReady();
 
+    /// Handles the observation that this member is not, or no longer, the leader.
     void onNotLeader();
 
+    /// Handles Ratis's report of the current leader, which is empty if there is no leader.
     void onLeaderChanged(Optional<String> nodeId);
 
+    /// Handles Ratis's report that the Raft configuration, the list of members, has changed.
     void onConfigurationChanged();
 
+    /// Requests a snapshot, because enough entries were applied since the last snapshot.
     void onSnapshotDue();
 
-    /// Another part of a snapshot was loaded. A large one takes minutes, in which no entry is applied.
+    /// Reports progress in loading a snapshot. A large snapshot takes minutes, during which no entry is applied.
     void onSnapshotChunkLoaded();
 
-    /// Members with the log up to this index have received the newest data key.
+    /// Reports the log index that a member must have reached to hold the newest data key.
     void onKeyReceived(long index);
 
-    /// Everything encrypted with former data keys must be deleted from this disk.
+    /// Handles the last step of a key rotation: everything encrypted with previous data keys must be deleted from
+    /// this disk.
     void onKeysSettled();
 
-    /// A file that a follower needs is damaged; the state in memory is still right.
+    /// Handles a corrupt log or snapshot file that a follower needs. The state in memory is still correct.
     void onFileDamaged(String damage);
 
+    /// Stops this member after a failure from which the member cannot recover.
     void onFatalFailure(String reason);
 }

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Optional;
 
-/// A member's files as a whole: whether they exist, and the member's name.
+/// Checks whether a directory holds a Raft member's files, and reads or creates the member ID.
 final class MemberFiles {
     private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -19,7 +19,8 @@ final class MemberFiles {
         return Files.exists(directory.resolve("data-keys")) && Files.isDirectory(directory.resolve("log"));
     }
 
-    /// Returns the member's name; creates it on the first call. An emptied log never returns under its former name.
+    /// Returns the stored member ID, and generates the ID on the first call. An emptied log never returns under
+    /// the previous ID.
     static String memberId(ConsensusSettings settings) throws IOException {
         var file = new DurableFile(settings.memberIdFile());
         Optional<byte[]> saved = file.load();

@@ -16,14 +16,15 @@ import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 
-/// Reads the list of members from a member's log.
+/// Reads the Raft members and their status from Ratis's local state.
 final class MemberList {
-    /// For a member without a log.
+    /// The empty membership of a member that has no log.
     static final LogAdmission.LocalMembers NO_MEMBERS = new LogAdmission.LocalMembers(-1, Set.of(), false, 0, Optional.empty());
 
     private MemberList() {}
 
-    /// @return empty while a change of members is in progress
+    /// Returns the committed list of Raft members; empty if there are no members or a membership change is in
+    /// progress.
     static Optional<MemberSet> membership(RaftServer.Division division) {
         RaftConfiguration now = division.getRaftConf();
         boolean isSettled = now.getPreviousPeers().isEmpty()
@@ -32,9 +33,9 @@ final class MemberList {
         return isSettled && !ids.isEmpty() ? Optional.of(new MemberSet(now.getLogEntryIndex(), ids)) : Optional.empty();
     }
 
-    /// Includes members that are being added or removed.
+    /// Returns the members in the local Raft configuration, including members that are being added or removed.
     ///
-    /// @param leader the node that this member follows now
+    /// @param leader the node that this member currently follows
     static LogAdmission.LocalMembers localMembership(RaftServer.Division division, Optional<String> leader) {
         RaftConfiguration now = division.getRaftConf();
         Set<Id<Node>> nodes = new TreeSet<>();
@@ -48,7 +49,10 @@ final class MemberList {
                 now.getLogEntryIndex(), nodes, isIn, now.getCurrentPeers().size(), leader.map(Id::new));
     }
 
-    /// Ratis 3.3.0 lists a member that it is adding only among those to which the leader sends.
+    /// Returns the members, the responding subset, and whether no change is in progress; `Voters.UNKNOWN` except
+    /// on the leader.
+    ///
+    /// Ratis 3.3.0 lists a member that is being added only among the leader's replication targets.
     static Voters voters(RaftServer.Division division, long generation) {
         RaftProtos.RoleInfoProto role = division.getInfo().getRoleInfoProto();
         if (!role.hasLeaderInfo()) {
@@ -73,7 +77,7 @@ final class MemberList {
         return new Voters(generation, members, responsiveNodes, isSettled);
     }
 
-    /// The members that have told the leader that they have committed an entry.
+    /// Returns the members whose commit index, as reported to the leader, has reached the given index.
     static Set<Id<Node>> nodesCommittedUpTo(RaftServer.Division division, long index) {
         return division.getCommitInfos().stream()
                 .filter(info -> info.getCommitIndex() >= index)

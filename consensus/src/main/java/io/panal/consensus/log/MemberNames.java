@@ -16,9 +16,9 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.StatusOr;
 import org.jspecify.annotations.Nullable;
 
-/// Resolves `swarm:///MEMBER` to the member's present address.
+/// Resolves gRPC targets of the scheme `swarm`, which name a Raft member, to the member's current address.
 ///
-/// There is one for the process, like gRPC's registry; a daemon has one address book, tests have several.
+/// A singleton, like gRPC's registry. A daemon has one address book; tests have several.
 final class MemberNames extends NameResolverProvider {
     static final String SCHEME = "swarm";
     // Lower than the priority of DNS (5); otherwise this would be the default scheme of plain addresses.
@@ -34,6 +34,7 @@ final class MemberNames extends NameResolverProvider {
         return names;
     }
 
+    /// Returns the gRPC target URI that this resolver maps to the member's address.
     static String target(String memberId) {
         return SCHEME + ":///" + memberId;
     }
@@ -46,7 +47,7 @@ final class MemberNames extends NameResolverProvider {
         INSTANCE.books.remove(book);
     }
 
-    /// Resolves every name again after an address has changed.
+    /// Resolves all members' gRPC targets again, after an address has changed.
     static void refreshAll() {
         INSTANCE.resolvers.forEach(Resolver::refresh);
     }
@@ -88,6 +89,7 @@ final class MemberNames extends NameResolverProvider {
         return new InetSocketAddress(bare, Integer.parseInt(hostPort.substring(colon + 1)));
     }
 
+    /// Supplies one member's current address from the address books to a gRPC channel.
     private final class Resolver extends NameResolver {
         private final String memberId;
         private @Nullable Listener2 listener;

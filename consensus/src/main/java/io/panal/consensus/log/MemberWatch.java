@@ -15,15 +15,20 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
-/// Converts Ratis's events, and what only regular checks reveal, to events for the listener, each once and in order.
+/// Converts Ratis's callbacks and the results of periodic health checks to events for the [ConsensusListener],
+/// each once and in order.
 ///
-/// Ratis keeps a failed member in the process without reporting it, and may not report a long time without a leader.
+/// Polling is needed because Ratis does not report a failed member, and may not report a long time without a
+/// leader.
 final class MemberWatch implements MemberEvents {
     private static final long NOT_LEADING = -1;
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
     private static final int CHECKS_PER_DISK_CHECK = 2;
+    /// The time for which this member must be absent from the member list to count as removed.
     private static final Duration REMOVED_AFTER = Duration.ofSeconds(3);
+    /// The initial time without a leader after which all connections to members are replaced.
     private static final Duration REPLACE_AFTER = Duration.ofSeconds(8);
+    /// The time for which committed entries may stay unapplied before the member fails.
     private static final Duration STUCK_AFTER = Duration.ofSeconds(60);
 
     private final Consensus consensus;
@@ -37,6 +42,7 @@ final class MemberWatch implements MemberEvents {
     private volatile boolean ended;
     private long checks;
 
+    /// The term for which the listener was notified of this member's leadership, or `NOT_LEADING`.
     private long leadingTerm = NOT_LEADING;
     private boolean broken;
     private boolean wasMember;
@@ -181,7 +187,8 @@ final class MemberWatch implements MemberEvents {
         return isRemoved;
     }
 
-    /// Handles the other members' report that this one was removed.
+    /// Marks this member as removed from the Raft log, for example after another member's report, and notifies the
+    /// listener once.
     synchronized void onRemoved() {
         if (!isRemoved && !ended) {
             isRemoved = true;
@@ -195,14 +202,17 @@ final class MemberWatch implements MemberEvents {
         if (!markFailed()) {
             return;
         }
-        // No daemon can start on such a disk. This one stays, to report the disk and to hand its volumes over.
+        // No daemon can start on an unwritable disk, so this daemon keeps running to report the disk and hand over
+        // the volumes.
         Optional<String> diskFailure = diskSpace.findWriteFailure();
         diskFailure.ifPresentOrElse(listener::onHalted, () -> listener.onFailed(reason));
         hasFailedDisk = diskFailure.isPresent();
         LockSupport.unpark(checkThread);
     }
 
-    /// @return false if it had already stopped
+    /// Marks this member as failed, and reports the loss of leadership.
+    ///
+    /// @return false if the member had already failed or was closed
     private synchronized boolean markFailed() {
         if (broken || ended) {
             return false;
@@ -269,6 +279,7 @@ final class MemberWatch implements MemberEvents {
         });
     }
 
+    /// Stops and closes this member because the disk is full, and deletes the ballast file.
     private void halt(String reason) {
         if (markFailed()) {
             listener.onHalted(reason);
@@ -315,6 +326,7 @@ final class MemberWatch implements MemberEvents {
         }
     }
 
+    /// Fails this member if committed entries are pending and none was applied for a minute.
     private void checkProgress(RaftServer.Division division) {
         long now = division.getInfo().getLastAppliedIndex();
         boolean waiting = division.getRaftLog().getLastCommittedIndex() > now;

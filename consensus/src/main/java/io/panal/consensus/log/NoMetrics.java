@@ -15,10 +15,10 @@ import org.apache.ratis.util.TimeDuration;
 
 /// Discards Ratis's own metrics, which nothing reads: Panal measures the log from outside.
 ///
-/// Ratis finds this class as a service. Its default keeps samples of each timer in a sorted map, which took 3 % of a
-/// manager's processor time during writes.
+/// Ratis loads this class as a service. The default implementation keeps each timer's samples in a sorted map,
+/// which took 3 % of a manager's CPU time during writes.
 public final class NoMetrics extends MetricRegistries {
-    /// For the service loader.
+    /// Creates the no-op registries. Public for the service loader.
     public NoMetrics() {}
 
     @Override
@@ -58,7 +58,7 @@ public final class NoMetrics extends MetricRegistries {
     @Override
     public void enableConsoleReporter(TimeDuration period) {}
 
-    /// A registry that is also each of its counters and timers.
+    /// A metric registry that records nothing, and doubles as every counter and timer.
     private record NoOpRegistry(MetricRegistryInfo getMetricRegistryInfo)
             implements RatisMetricRegistry, LongCounter, Timekeeper, Timekeeper.Context {
         @Override

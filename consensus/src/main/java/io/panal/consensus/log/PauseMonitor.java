@@ -6,9 +6,11 @@ import java.lang.reflect.Field;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.JvmPauseMonitor;
 
-/// Stops Ratis's monitor for pauses of the virtual machine. It reads the garbage collectors' counters three times a
-/// second, which is a twelfth of an idle manager's processor time, and it ends the member after a pause of a minute,
-/// although the term already decides who leads. Ratis 3.3.0 has no setting for it.
+/// Stops Ratis's JVM pause monitor, for which Ratis 3.3.0 has no setting.
+///
+/// The monitor reads the garbage collectors' counters three times a second, a twelfth of an idle manager's CPU
+/// time. The monitor also ends the member after a pause of a minute, although the term already decides the
+/// leadership.
 final class PauseMonitor {
     private static final System.Logger LOG = System.getLogger(PauseMonitor.class.getName());
     private static final String FIELD = "pauseMonitor";

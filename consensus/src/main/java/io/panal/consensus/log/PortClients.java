@@ -12,22 +12,25 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/// Limits connections to the managers' port, so that strangers cannot keep nodes out: only a few connections without
-/// a certificate may be open, and the address with the most of them loses one when another arrives.
+/// Limits the connections to the managers' port, so that untrusted clients cannot lock nodes out.
 ///
-/// Each connection costs a handshake, so each address may open only a limited number in a given time; connections of
-/// nodes do not count.
+/// Only a few connections without a certificate may be open; a further arrival evicts a connection of the address
+/// with the most. Each connection costs a TLS handshake, so each address is also rate-limited. Connections of
+/// nodes do not count towards the rate.
 final class PortClients {
-    /// A thousand nodes that return at once each need a handshake of some milliseconds.
+    /// Limits the open connections that have not presented a node certificate. A thousand nodes that reconnect at
+    /// once each need a handshake of some milliseconds.
     static final int UNTRUSTED_CONNECTIONS_MAX = 256;
-    /// A joining node needs two.
+    /// The TLS handshakes that one address may begin in a burst. A joining node needs two.
     static final int HANDSHAKE_BURST = 100;
 
-    /// A handshake takes up to 12 ms of a processor.
+    /// The time in which an address earns one more TLS handshake. A handshake takes up to 12 ms of CPU time.
     static final Duration HANDSHAKE_REFILL_INTERVAL = Duration.ofSeconds(2);
-    /// For addresses that nodes use: their containers and other hosts behind the same router share the address.
+    /// The shorter time in which a node's address earns one more handshake, because containers and other hosts
+    /// behind the same router share the address.
     static final Duration NODE_HANDSHAKE_REFILL_INTERVAL = Duration.ofMillis(100);
-    /// A node has one connection to each manager for its agent; a manager has a few more.
+    /// Limits the open connections of one node. An agent has one connection to each manager; a manager has a few
+    /// more.
     static final int CONNECTIONS_PER_NODE = 100;
 
     private static final int TRACKED_SOURCES_MAX = 4096;
@@ -37,7 +40,7 @@ final class PortClients {
     private final Map<String, Allowance> allowances = new AllowanceCache();
     private final Map<String, Integer> connectionCountsByNodeId = new HashMap<>();
 
-    /// How many handshakes an address may still begin.
+    /// The token bucket of TLS handshakes that one source address may still begin.
     private static final class Allowance {
         private double tokens = HANDSHAKE_BURST;
         private Instant lastRefill;
@@ -55,6 +58,7 @@ final class PortClients {
         }
     }
 
+    /// An LRU cache of the handshake allowances by source address.
     private static final class AllowanceCache extends LinkedHashMap<String, Allowance> {
         private static final long serialVersionUID = 1L;
 
@@ -72,7 +76,9 @@ final class PortClients {
         this(monotonicClock());
     }
 
-    /// @param time must increase steadily, from any beginning
+    /// Creates a connection limiter with the given clock.
+    ///
+    /// @param time a monotonic clock with any origin
     PortClients(InstantSource time) {
         this.time = time;
     }
@@ -82,9 +88,9 @@ final class PortClients {
         return () -> Instant.EPOCH.plus(since.elapsed());
     }
 
-    /// Registers a new connection.
+    /// Registers a new connection, as untrusted until authenticated.
     ///
-    /// @param close closes the connection when another one needs its place; must not block
+    /// @param close the callback that closes the connection on eviction; must not block
     /// @return empty if the address has opened too many connections recently
     synchronized Optional<Client> register(InetAddress from, Runnable close) {
         String source = Budget.source(new InetSocketAddress(from, 0));
@@ -98,7 +104,7 @@ final class PortClients {
         return Optional.of(new Client(source, close));
     }
 
-    /// One connection.
+    /// The registration of one open connection, counted either as untrusted or against a node's limit.
     final class Client {
         private final String source;
         private final Budget.Share share;
@@ -109,9 +115,9 @@ final class PortClients {
             this.share = untrustedBudget.take(source, 1, close);
         }
 
-        /// Registers the connection's node after it has sent its certificate.
+        /// Counts this connection for the node that has presented a certificate, and refunds the handshake.
         ///
-        /// @return false if the node has too many connections
+        /// @return false if the node has too many connections, or the connection was already evicted
         boolean assignToNode(String nodeId) {
             synchronized (PortClients.this) {
                 if (!share.release()) {
@@ -129,7 +135,7 @@ final class PortClients {
             }
         }
 
-        /// Unregisters the connection.
+        /// Releases the slot of this connection after the connection has closed.
         void unregister() {
             synchronized (PortClients.this) {
                 share.close();

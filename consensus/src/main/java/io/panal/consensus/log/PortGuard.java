@@ -22,15 +22,18 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslHandler;
 import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
 
-/// TLS on the managers' port, with limits for callers without a certificate: connections, calls, time and bytes.
+/// Terminates TLS on the managers' port, and limits the connections, calls, time and bytes of clients without a
+/// certificate.
 ///
 /// gRPC's own limits are the same for all callers and apply only after the handshake.
 final class PortGuard implements InternalProtocolNegotiator.ProtocolNegotiator {
-    /// A request to join may wait for 10 s until it is committed.
+    /// Limits the lifetime of a connection without a certificate. A join request may wait 10 s for the commit.
     private static final Duration UNTRUSTED_LIFETIME_MAX = Duration.ofSeconds(20);
-    /// Enough for the handshake and one request to join with many engine labels.
+    /// Limits the bytes received on a connection without a certificate: enough for the handshake and one join
+    /// request with many engine labels.
     private static final int UNTRUSTED_BYTES_MAX = 32 << 10;
-    /// A joining node makes one. With compressed headers, 15 bytes open a call that takes kilobytes of memory.
+    /// Limits the calls on a connection without a certificate; a joining node makes one call. With compressed
+    /// headers, 15 bytes open a call that takes kilobytes of memory.
     private static final int UNTRUSTED_CALLS_MAX = 8;
 
     private final InternalProtocolNegotiator.ProtocolNegotiator tls;
@@ -64,13 +67,14 @@ final class PortGuard implements InternalProtocolNegotiator.ProtocolNegotiator {
         tls.close();
     }
 
-    /// The first handler, which sees incoming data still encrypted.
+    /// Enforces the limits of one connection. Runs first in Netty's pipeline, on data that is still encrypted.
     private final class ConnectionLimiter extends ChannelInboundHandlerAdapter {
         private Optional<PortClients.Client> client = Optional.empty();
         private boolean isUntrusted = true;
         private long bytes;
 
-        /// Counts calls before gRPC sees them. After the error, Netty parses nothing more of the connection.
+        /// Counts an untrusted connection's calls ahead of gRPC, and fails the connection above the limit.
+        /// After that error, Netty parses no further data of the connection.
         private final class CallLimiter extends Http2FrameListenerDecorator {
             private int count;
 
@@ -141,6 +145,8 @@ final class PortGuard implements InternalProtocolNegotiator.ProtocolNegotiator {
             here.fireChannelRead(message);
         }
 
+        /// Registers a handshake listener that lifts the limits for untrusted clients once the peer has
+        /// presented a node certificate.
         private void awaitCertificate(ChannelHandlerContext here) {
             SslHandler handshake = here.pipeline().get(SslHandler.class);
             var _ = handshake.handshakeFuture().addListener(done -> {

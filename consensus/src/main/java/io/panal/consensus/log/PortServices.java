@@ -2,12 +2,13 @@ package io.panal.consensus.log;
 
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 
-/// Additional services on the managers' port, beside the log.
+/// Supplies additional gRPC services for the managers' port, beside the Raft log.
 public interface PortServices {
-    /// Adds services to the server before it starts. TLS and the authorization of the log's callers are already set.
+    /// Adds gRPC services to the server before the start. TLS and the authorization of Raft calls are already
+    /// configured.
     void addTo(NettyServerBuilder builder);
 
-    /// For a port that serves only the log.
+    /// Returns an instance that adds no services, for a port that serves only the Raft log.
     static PortServices none() {
         return _ -> {};
     }

@@ -5,9 +5,12 @@ import java.nio.ByteBuffer;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
-/// A submitted entry on its way to the log: kind, term and content.
+/// A message submitted to the Raft log: a type byte followed by the content. An application entry also states the
+/// submitter's term.
 final class Proposal implements Message {
+    /// The state machine's response for an entry that was applied.
     static final Message APPLIED = Message.valueOf(ByteString.EMPTY);
+    /// The state machine's response for an ignored entry that was submitted in an earlier term.
     static final Message STALE = Message.valueOf(ByteString.copyFromUtf8("stale"));
 
     private static final byte ENTRY = 1;
@@ -31,7 +34,7 @@ final class Proposal implements Message {
         return new Proposal(ByteString.copyFrom(new byte[] {BARRIER}));
     }
 
-    /// An empty entry with the size of a real one.
+    /// Creates a filler entry of the given size, which has no effect on the state.
     static Proposal padding(int bytes) {
         return new Proposal(ByteString.copyFrom(new byte[bytes]));
     }
@@ -69,8 +72,8 @@ final class Proposal implements Message {
         return content;
     }
 
-    /// Whether the leader has begun to append the entry: after that, a failure does not tell whether it is in the
-    /// log.
+    /// Returns whether the leader has begun to append the entry. From then on, the entry may be in the log even
+    /// after a failure.
     boolean mayBeInTheLog() {
         return isAppendStarted;
     }

@@ -10,14 +10,15 @@ import java.util.Optional;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 
-/// Steps for which Ratis 3.3.0 has no public methods. It guards each of them with the division's monitor.
+/// Invokes operations by reflection for which Ratis 3.3.0 has no public methods. Each operation holds the
+/// division's monitor, as Ratis does.
 final class RatisInternals {
     private static final System.Logger LOG = System.getLogger(RatisInternals.class.getName());
 
     private RatisInternals() {}
 
-    /// Stops following the leader on this node, so that Ratis grants pre-votes. The leader's next message undoes
-    /// it.
+    /// Clears Ratis's current leader if that leader is the given node, so that Ratis grants pre-votes. The
+    /// leader's next message restores the leader.
     static void forgetLeader(RaftServer.Division division, String nodeId) {
         synchronized (division) {
             RaftPeerId leader = division.getInfo().getLeaderId();
@@ -33,7 +34,7 @@ final class RatisInternals {
         }
     }
 
-    /// Asks the others whether they would vote for this member, and starts an election if a majority would.
+    /// Starts a pre-vote, which leads to an election if a majority agrees. Does nothing while a leader is known.
     static void startElection(RaftServer.Division division) {
         synchronized (division) {
             if (division.getInfo().getLeaderId() != null) {
@@ -51,12 +52,12 @@ final class RatisInternals {
         }
     }
 
-    /// Makes the leader's senders and its change of members agree. Otherwise no other change could begin in its
-    /// term.
+    /// Reconciles the leader's log appenders with the membership change, because a mismatch blocks all further
+    /// changes in the term.
     ///
-    /// A leader that was elected during a removal keeps that member's sender
-    /// (`findings/ratis-goes-on-sending-to-a-removed-member.sh`). And a joining member's sender that has failed is
-    /// not replaced, while Ratis goes on waiting for that member; the change then fails, and is tried again.
+    /// A leader elected during a removal keeps the removed member's sender
+    /// (`findings/ratis-goes-on-sending-to-a-removed-member.sh`). Also, a joining member's failed sender is not
+    /// replaced while Ratis keeps waiting for that member; this method fails the change, which is then retried.
     static void reconcileSenders(RaftServer.Division division) {
         synchronized (division) {
             try {
@@ -71,6 +72,7 @@ final class RatisInternals {
         }
     }
 
+    /// Drops the senders of removed members, or fails a pending addition whose sender has ended.
     private static void reconcileSenders(RaftServer.Division division, Object leader) throws ReflectiveOperationException {
         Field field = leader.getClass().getDeclaredField("stagingState");
         field.setAccessible(true);

@@ -4,7 +4,7 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.apache.ratis.util.ExitUtils;
 
-/// Prevents what Ratis does to the whole process by default.
+/// Disables Ratis's process-wide defaults: verbose logging, and exiting after an uncaught exception.
 final class RatisProcessDefaults {
     private static final System.Logger LOG = System.getLogger(RatisProcessDefaults.class.getName());
     // Kept in a field, because the logging system drops loggers without references.
@@ -17,7 +17,7 @@ final class RatisProcessDefaults {
 
     private RatisProcessDefaults() {}
 
-    /// Loads this class, which applies the defaults once for the process.
+    /// Triggers this class's static initializer, which configures Ratis once for the process.
     static void ensureInitialized() {}
 
     // Ratis would end the process after an uncaught exception in any thread, even one that is not its own.

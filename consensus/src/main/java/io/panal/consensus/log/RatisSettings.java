@@ -12,12 +12,13 @@ import org.apache.ratis.server.RaftServerConfigKeys.Snapshot;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
-/// Ratis's settings. `docs/decisions/consensus.md` gives the measurements and reasons.
+/// Builds the configuration of the Ratis server. `docs/decisions/consensus.md` gives the measurements and reasons.
 final class RatisSettings {
     static final int ELECTION_MILLIS_MIN = 5000;
     static final int ELECTION_MILLIS_MAX = 7000;
+    /// Ratis's timeout for an unresponsive member that is being added.
     static final int STAGING_SECONDS = 30;
-    /// The most that the leader sends a follower in one message.
+    /// Limits the bytes of entries that the leader sends to a follower in one message.
     static final int BATCH_BYTES = 2 << 20;
 
     private static final long LARGE_HEAP_BYTES = 480L << 20;
@@ -32,7 +33,7 @@ final class RatisSettings {
         RaftServerConfigKeys.setStagingTimeout(properties, TimeDuration.valueOf(STAGING_SECONDS, TimeUnit.SECONDS));
         configureElections(properties);
         configureLog(properties);
-        // Without the lease, a leader that was cut off answers reads with old data.
+        // Without the lease, a partitioned leader responds to reads with stale data.
         RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
         RaftServerConfigKeys.Read.setLeaderLeaseEnabled(properties, true);
         RaftServerConfigKeys.RetryCache.setExpiryTime(properties, TimeDuration.valueOf(15, TimeUnit.SECONDS));
@@ -56,8 +57,10 @@ final class RatisSettings {
         Rpc.setFirstElectionTimeoutMax(properties, TimeDuration.valueOf(ELECTION_MILLIS_MAX, TimeUnit.MILLISECONDS));
     }
 
-    /// Ratis keeps three segments in the heap, where small entries take three times their size in the file. With
-    /// large segments, a small manager would grow for hours, by half of its heap.
+    /// Returns the size of a log segment: 1 MB for a small heap, otherwise 8 MB.
+    ///
+    /// Ratis keeps three segments in the heap, where small entries take three times their file size. With large
+    /// segments, a small manager would grow for hours, by half of the heap.
     static SizeInBytes segmentSize(long heapBytes) {
         return SizeInBytes.valueOf(heapBytes < LARGE_HEAP_BYTES ? "1MB" : "8MB");
     }

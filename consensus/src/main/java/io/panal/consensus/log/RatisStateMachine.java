@@ -39,8 +39,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
-/// Our state as a state machine of Ratis: encrypts entries before they are appended, decrypts them before they are
-/// applied, and stops the member after a failure.
+/// Adapts the [ReplicatedState] to Ratis's state machine: encrypts entries for appending, decrypts and applies
+/// committed entries, handles snapshots, and stops the member after a failure.
 final class RatisStateMachine extends BaseStateMachine {
     static final byte[] ENTRY_ASSOCIATED_DATA = {'e'};
 
@@ -51,26 +51,27 @@ final class RatisStateMachine extends BaseStateMachine {
     private final MemberEvents events;
     private final Supplier<Retention> retention;
     private final SnapshotStorage storage = new SnapshotStorage();
-    /// Keys that may be needed for the next snapshot, which can replace the entries that contain them.
+    /// The data keys including keys from unapplied entries. An incoming snapshot may need these keys, and may
+    /// replace the entries that contain the keys.
     private volatile Optional<DataKeys> keysForIncomingSnapshot = Optional.empty();
 
-    /// Held while the state and the index of its last entry do not agree.
+    /// The lock that makes a change of the state and of the last applied index atomic.
     private final Object applyLock = new Object();
-    /// Where Ratis receives snapshots.
+    /// The temporary directory in which Ratis receives the leader's snapshots.
     private volatile Optional<Path> incomingSnapshotDirectory = Optional.empty();
 
-    /// Index of the newest snapshot; 0 if there is none.
+    /// The log index of the newest snapshot; 0 if there is no snapshot.
     private long snapshotIndex;
 
-    /// The snapshot that another thread is writing, or has written.
+    /// The unpublished snapshot that another thread is writing or has written.
     private final AtomicReference<Optional<SnapshotDraft>> draft = new AtomicReference<>(Optional.empty());
 
-    /// Keeps as many snapshots as the cluster's present settings say.
+    /// Stores Ratis's snapshots, and retains as many as the cluster's current settings specify.
     private final class SnapshotStorage extends SimpleStateMachineStorage {
-        /// Whether there is certainly no snapshot: none was found at the start, and none has been written
-        /// since.
+        /// Indicates that no snapshot exists: none was found at the start, and none has been written since.
         private volatile boolean isEmpty;
-        /// A snapshot that has replaced a damaged one at the same index; Ratis would keep the former digest.
+        /// The snapshot that has replaced a damaged snapshot at the same index. Ratis would keep the previous
+        /// checksum.
         private volatile Optional<SingleFileSnapshotInfo> rewritten = Optional.empty();
 
         // While there is none, Ratis would search the directory for each message.
@@ -115,7 +116,7 @@ final class RatisStateMachine extends BaseStateMachine {
         return events;
     }
 
-    /// Deletes what has arrived of snapshots that failed. Ratis 3.3.0 keeps each attempt.
+    /// Deletes the leftovers of failed snapshot transfers. Ratis 3.3.0 keeps the files of each attempt.
     void deletePartialSnapshots() {
         try {
             if (incomingSnapshotDirectory.isPresent()) {
@@ -129,7 +130,7 @@ final class RatisStateMachine extends BaseStateMachine {
     // Ratis requires the state PAUSED before it loads an installed snapshot; the base class does nothing here.
     @Override
     public void pause() {
-        // Ratis now stores the leader's snapshot, and must see it before it answers a request for a vote.
+        // Ratis now stores the leader's snapshot, which must be visible before Ratis responds to a vote request.
         storage.isEmpty = false;
         try {
             RaftLog log = getServer().join().getDivision(getGroupId()).getRaftLog();
@@ -227,7 +228,7 @@ final class RatisStateMachine extends BaseStateMachine {
         }
     }
 
-    /// Begins the snapshot that [#takeSnapshot] publishes next.
+    /// Freezes the current state as the snapshot draft that [#takeSnapshot] publishes next.
     SnapshotDraft beginSnapshot() throws IOException {
         synchronized (applyLock) {
             SnapshotDraft next = createDraft(getLastAppliedTermIndex());
@@ -236,8 +237,8 @@ final class RatisStateMachine extends BaseStateMachine {
         }
     }
 
-    /// Puts a written draft in the place of the newest snapshot, if both have the same index. Ratis takes no
-    /// snapshot then.
+    /// Replaces the newest snapshot with a written draft if both have the same index, because Ratis takes no
+    /// snapshot in that case.
     void rewriteIfUnchanged(SnapshotDraft written) throws IOException {
         SingleFileSnapshotInfo latest = storage.getLatestSnapshot();
         if (latest != null && latest.getIndex() == written.index()) {

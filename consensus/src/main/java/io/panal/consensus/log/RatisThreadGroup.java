@@ -3,8 +3,10 @@ package io.panal.consensus.log;
 import java.util.Optional;
 import org.apache.ratis.util.Daemon;
 
-/// Ratis's threads for one opening of the log. Some of them outlive it and then fail, which must not concern the next
-/// opening, although that has the same member's name.
+/// Groups Ratis's threads for one opening of the log, and records their uncaught exceptions.
+///
+/// Some threads outlive the closed log and then fail. Such a failure must not affect the next opening, which has
+/// the same member ID.
 final class RatisThreadGroup extends ThreadGroup {
     private static final System.Logger LOG = System.getLogger(RatisThreadGroup.class.getName());
 
@@ -14,7 +16,8 @@ final class RatisThreadGroup extends ThreadGroup {
         super("ratis");
     }
 
-    /// Why this member cannot continue; empty while no exception has ended one of its threads.
+    /// Returns the description of an exception that has ended a Ratis thread, after which this member cannot
+    /// continue; otherwise empty.
     Optional<String> failure() {
         return failure;
     }

@@ -12,7 +12,8 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.JdkSslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SupportedCipherSuiteFilter;
 
-/// Creates the TLS contexts for both ends of members' connections: TLS 1.3 with HTTP/2, by the JDK alone.
+/// Creates the TLS contexts for both ends of connections between Raft members: TLS 1.3 with HTTP/2, using only the
+/// JDK.
 final class RatisTls {
     private static final String[] PROTOCOLS = {"TLSv1.3"};
     private static final ApplicationProtocolConfig HTTP_2 = new ApplicationProtocolConfig(
@@ -23,12 +24,12 @@ final class RatisTls {
 
     private RatisTls() {}
 
-    /// For a client: accepts only managers of this swarm.
+    /// Creates a client TLS context that accepts only managers of this swarm.
     static SslContext client(Identity identity) {
         return context(identity, identity.trustManagersOnly(), true);
     }
 
-    /// For a server: accepts any node of this swarm, and callers without a certificate.
+    /// Creates a server TLS context that accepts any node of this swarm, and callers without a certificate.
     static SslContext server(Identity identity) {
         return context(identity, identity.trustAnyNode(), false);
     }

@@ -5,8 +5,8 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 
-/// Decrypts what [SealedOutput] wrote; throws an IOException if data is damaged or missing, and never just ends
-/// early.
+/// Decrypts a stream written by [SealedOutput]. Corrupt or truncated data causes an `IOException`, never an early
+/// end of the stream.
 final class SealedInput extends BlockInput {
     private static final int SEALED_BYTES_MAX = SealedOutput.CHUNK_BYTES + 64;
 
@@ -18,7 +18,9 @@ final class SealedInput extends BlockInput {
     private long chunkNumber;
     private boolean isLastChunk;
 
-    /// @param progress runs after each chunk
+    /// Creates a stream that decrypts the input chunk by chunk.
+    ///
+    /// @param progress the callback that runs after each chunk
     SealedInput(DataKeys keys, InputStream in, Runnable progress) {
         this.progress = progress;
         this.keys = keys;

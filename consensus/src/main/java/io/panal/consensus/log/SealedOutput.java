@@ -6,8 +6,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 
-/// Encrypts a stream in chunks. Each chunk is bound to its number and to whether it is the last, so that chunks
-/// cannot be swapped or removed.
+/// Encrypts a stream in chunks. Each chunk's number and a last-chunk flag are authenticated, so that chunks cannot
+/// be reordered or removed.
 final class SealedOutput extends BlockOutput {
     static final int CHUNK_BYTES = 1 << 20;
 
@@ -21,6 +21,7 @@ final class SealedOutput extends BlockOutput {
         this.out = new DataOutputStream(out);
     }
 
+    /// Returns the additional data that the cipher authenticates with a chunk.
     static byte[] associatedData(long number, boolean last) {
         return ByteBuffer.allocate(Long.BYTES + 1)
                 .putLong(number)
@@ -41,7 +42,7 @@ final class SealedOutput extends BlockOutput {
         }
     }
 
-    /// Writes the last chunk; without it, reading the stream fails.
+    /// Writes the last chunk and flushes. A stream without the last chunk is rejected as truncated.
     void finish() throws IOException {
         writeChunk(true);
         out.flush();

@@ -2,5 +2,5 @@ package io.panal.consensus.log;
 
 import io.panal.consensus.identity.Identity;
 
-/// The managers' shared port: this node's certificate, and the services beside the log.
+/// Configures the managers' shared port with this node's TLS identity and the gRPC services beside the Raft log.
 public record SecurePort(Identity identity, PortServices services) {}

@@ -16,20 +16,23 @@ import org.apache.ratis.server.leader.LogAppender;
 
 /// Makes Ratis use mutual TLS with the swarm's certificates.
 ///
-/// Ratis would create its own TLS with Netty's builder, which first tests a sample key and loads all of Bouncy Castle
-/// for it: 0.3 s of processor time at each start of a manager.
+/// Ratis would set up TLS with Netty's builder, which tests a sample key and so loads all of Bouncy Castle: 0.3 s
+/// of CPU time at each start of a manager.
 final class SecureRpc implements RpcType {
     private static final String IDENTITY_PARAMETER = "panal.identity";
     private static final String PIGGYBACKING_PARAMETER = "panal.notes";
 
-    /// Ratis creates the object by the name of its class.
+    /// Creates the RPC type. Ratis calls this constructor by reflection.
     SecureRpc() {}
 
     static void selectAsRpcType(RaftProperties properties) {
         properties.set("raft.rpc.type", SecureRpc.class.getName());
     }
 
-    /// @param port services of this member's port, which has its own TLS
+    /// Returns the Ratis parameters that pass the node's identity and the port's configuration to the gRPC
+    /// factory.
+    ///
+    /// @param port the customizer that adds the services and the server's TLS to this member's port
     static Parameters parameters(Identity identity, GrpcServices.Customizer port, CommitPiggybacking piggybacking) {
         var parameters = new Parameters();
         parameters.put(IDENTITY_PARAMETER, identity, Identity.class);
@@ -48,6 +51,7 @@ final class SecureRpc implements RpcType {
         return new Factory(parameters);
     }
 
+    /// Creates Ratis's gRPC transport with the swarm's TLS context and Panal's log appenders.
     private static final class Factory extends GrpcFactory {
         private final Parameters parameters;
 

@@ -16,23 +16,23 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 
-/// One file of Ratis's log: a header, then entries, then zeros. Each entry has its length as a varint, its content,
-/// and a CRC-32C of both (Ratis 3.3.0).
+/// Validates one segment file of Ratis's log: a header, then entries, then zeros. Each entry consists of a varint
+/// length, the content, and a CRC-32C of both (Ratis 3.3.0).
 ///
-/// Ratis's own reader errs in both directions. It takes a damaged length for the end of the log, and deletes all
-/// entries after it. And it refuses a write that a power failure has cut short, which was never acknowledged.
+/// Ratis's own reader has two faults. The reader mistakes a corrupt length for the end of the log and deletes all
+/// later entries, and rejects a torn write after a power failure although that write was never acknowledged.
 ///
-/// @param first index of its first entry
-/// @param last index of its last entry; empty for the file that is still written
+/// @param first the index of the first entry
+/// @param last the index of the last entry; empty for the segment that is still being written
 record SegmentFile(Path path, long first, Optional<Long> last) {
     private static final Pattern FILE_NAME_PATTERN = Pattern.compile("log_(?:inprogress_(\\d+)|(\\d+)-(\\d+))");
     private static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
-    /// A disk writes a sector completely or not at all.
+    /// The size of a disk sector, which a disk writes atomically.
     private static final int SECTOR_BYTES = 512;
-    /// Each entry's content begins with the tag of its term.
+    /// The protobuf tag of the term field, with which each entry's content begins.
     private static final byte TERM_TAG = 0x08;
 
-    /// @return empty if the file has another kind of name
+    /// Parses the index range in a segment's file name. Returns empty if the file is not a segment.
     static Optional<SegmentFile> of(Path path) {
         Matcher name = FILE_NAME_PATTERN.matcher(path.getFileName().toString());
         if (!name.matches()) {
@@ -45,7 +45,8 @@ record SegmentFile(Path path, long first, Optional<Long> last) {
                                 path, Long.parseLong(name.group(2)), Optional.of(Long.parseLong(name.group(3)))));
     }
 
-    /// An entry's place in the file, which may reach beyond its end.
+    /// The byte offsets of an entry's start, content and end in a segment. The end may lie beyond the end of the
+    /// file.
     private record Frame(int start, int content, long end) {
         static Optional<Frame> parseAt(byte[] bytes, int start) {
             try {
@@ -74,9 +75,10 @@ record SegmentFile(Path path, long first, Optional<Long> last) {
         }
     }
 
-    /// Checks each entry, and cuts off an interrupted write and the unused end.
+    /// Validates each entry's checksum and index, and truncates a torn write and the unused end of the file.
     ///
-    /// @return the last entry; empty if there is none
+    /// @return the term and index of the last entry; empty if there is no entry
+    /// @throws DamagedLogException if the segment is corrupt
     Optional<TermIndex> verify() throws IOException {
         byte[] bytes = Files.readAllBytes(path);
         int used = bytes.length;
@@ -120,7 +122,8 @@ record SegmentFile(Path path, long first, Optional<Long> last) {
         return TermIndex.valueOf(entry);
     }
 
-    /// Whether the entry at `start` lacks whole sectors at its end, and no entry follows.
+    /// Returns whether the entry at `start` is a torn write: whole sectors are missing at the end, and no intact
+    /// entry follows.
     ///
     /// @param used the offset from which only zeros follow
     private static boolean isInterruptedWrite(byte[] bytes, int start, int used) {

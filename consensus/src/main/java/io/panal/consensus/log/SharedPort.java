@@ -26,39 +26,40 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.DelegatingSslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 
-/// Adds other services to the log's port. A joining node has no certificate yet, so the port accepts callers without
-/// one, and this class checks the log's callers.
+/// Adds other gRPC services to the Raft port, and authorizes the Raft calls. TLS alone is not enough, because the
+/// port accepts joining nodes that have no certificate yet.
 record SharedPort(Identity identity, PortServices services, RaftCallHooks callers)
         implements GrpcServices.Customizer, ServerInterceptor {
     private static final String RAFT_PEER_SERVICE = "ratis.grpc.RaftServerProtocolService";
     private static final String APPEND_ENTRIES_METHOD = "appendEntries";
     private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
 
-    /// Receives other managers' calls to the log. Called on Ratis's threads; only [#onPreVoteRequested] may block.
+    /// Authorizes and observes other managers' Raft calls. Runs on Ratis's threads; only [#onPreVoteRequested] may
+    /// block.
     interface RaftCallHooks {
-        /// Whether the node may use the log now; called for each message of a stream too.
+        /// Returns whether the node may make Raft calls now. Also called for each message of a stream.
         boolean admits(String nodeId);
 
-        /// This member's name in the log.
+        /// Returns the ID of the local Raft member.
         String localMemberId();
 
         /// Returns whether this member refuses a transfer of the leadership.
         boolean declinesLeadership();
 
-        /// The node has asked this member for its vote.
+        /// Handles a node's request for this member's vote in a Raft election.
         void onVoteRequested(String nodeId);
 
-        /// The node has asked whether this member would vote for it. Ratis gets the question when this returns,
-        /// which may take a second.
+        /// Handles a node's pre-vote request. May block for a second; Ratis receives the request after this
+        /// method returns.
         void onPreVoteRequested(String nodeId);
 
-        /// The node's stream of entries to this member has begun.
+        /// Handles the start of a leader's `appendEntries` stream to this member.
         void onStreamStarted(String nodeId);
 
-        /// A leader begins to send a snapshot, so it has given up any earlier one.
+        /// Handles the first chunk of a leader's snapshot, which means that any earlier transfer is abandoned.
         void onSnapshotStarted();
 
-        /// The node's stream of entries to this member has ended.
+        /// Handles the end of a leader's `appendEntries` stream to this member.
         void onStreamEnded(String nodeId);
     }
 
@@ -93,7 +94,8 @@ record SharedPort(Identity identity, PortServices services, RaftCallHooks caller
         return new MessageFilter<>(next.startCall(call, headers), call, new Caller(manager.get(), isEntries, callers));
     }
 
-    /// Refuses slow key exchanges: the client chooses, and the JDK would accept a finite field of 8192 bits.
+    /// Restricts TLS key exchange to fast elliptic curves. The client chooses the group, and the JDK would accept
+    /// a slow finite field of 8192 bits.
     private static final class FastKeyExchangeContext extends DelegatingSslContext {
         private static final String[] GROUPS = {"x25519", "secp256r1", "secp384r1"};
 
@@ -124,10 +126,12 @@ record SharedPort(Identity identity, PortServices services, RaftCallHooks caller
                 .map(NodeName::nodeId);
     }
 
+    /// The manager that makes one Raft call, with the checks for the call's messages.
+    ///
     /// @param isEntryStream whether the call is the stream of entries and heartbeats, which ends at once when the
-    ///   leader's process dies
+    ///     leader's process dies
     private record Caller(String nodeId, boolean isEntryStream, RaftCallHooks callers) {
-        /// Why the message must not reach Ratis; empty if it may.
+        /// Returns the reason why a Raft message must not reach Ratis; empty if the message is allowed.
         Optional<String> findRejection(Object message) {
             if (!callers.admits(nodeId)) {
                 return Optional.of(notMemberMessage(nodeId));
@@ -135,8 +139,8 @@ record SharedPort(Identity identity, PortServices services, RaftCallHooks caller
             if (message instanceof StartLeaderElectionRequestProto && callers.declinesLeadership()) {
                 return Optional.of("this manager cannot lead at the moment");
             }
-            // Ratis 3.3.0 does not compare the names, so a node that joined again would answer for its former
-            // membership, whose votes it has forgotten.
+            // Ratis 3.3.0 does not compare member IDs, so a rejoined node would respond for its previous
+            // membership, whose votes are lost.
             return requestHeader(message)
                     .map(to -> to.getReplyId().toStringUtf8())
                     .filter(to -> !to.equals(callers.localMemberId()))
@@ -170,7 +174,7 @@ record SharedPort(Identity identity, PortServices services, RaftCallHooks caller
         }
     }
 
-    /// Ends a call at the first message that comes from a removed member, or is meant for one.
+    /// Ends a Raft call at the first message that comes from, or is addressed to, a removed member.
     private static final class MessageFilter<Q> extends SimpleForwardingServerCallListener<Q> {
         private final ServerCall<Q, ?> call;
         private final Caller caller;

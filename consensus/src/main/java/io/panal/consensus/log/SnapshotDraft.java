@@ -17,8 +17,8 @@ import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
 import org.apache.ratis.util.MD5FileUtil;
 
-/// A snapshot that Ratis does not know yet. Ratis applies no entry while it takes a snapshot, so another thread writes
-/// the file first, and Ratis's thread only renames it.
+/// A snapshot in a temporary file that is not yet published to Ratis. Ratis applies no entry while taking a
+/// snapshot, so another thread writes the file first, and Ratis's thread only renames the file.
 final class SnapshotDraft implements AutoCloseable {
 
     private static final String SUFFIX = ".draft";
@@ -31,6 +31,8 @@ final class SnapshotDraft implements AutoCloseable {
     private final FileChannel file;
     private volatile Optional<MD5Hash> digest = Optional.empty();
 
+    /// Creates an empty temporary file for a snapshot of the given state.
+    ///
     /// @param last the last entry that the state contains
     /// @param target the finished snapshot's file
     SnapshotDraft(TermIndex last, ReplicatedState.Frozen state, DataKeys keys, Path target) throws IOException {
@@ -42,7 +44,7 @@ final class SnapshotDraft implements AutoCloseable {
         file = FileChannel.open(path, StandardOpenOption.WRITE);
     }
 
-    /// Deletes the drafts of a process that was killed.
+    /// Deletes the unfinished snapshot files that a killed process has left in the directory.
     static void deleteAll(Path directory) throws IOException {
         try (DirectoryStream<Path> drafts = Files.newDirectoryStream(directory, "*" + SUFFIX)) {
             for (Path draft : drafts) {
@@ -51,6 +53,8 @@ final class SnapshotDraft implements AutoCloseable {
         }
     }
 
+    /// Writes the data keys and the state to the encrypted temporary file, fsyncs, and computes the checksum.
+    ///
     /// @throws IOException also if another thread closes the draft
     void write() throws IOException {
         var sealed = new SealedOutput(keys, new BufferedOutputStream(Channels.newOutputStream(file)));
@@ -63,17 +67,19 @@ final class SnapshotDraft implements AutoCloseable {
         digest = Optional.of(MD5FileUtil.computeMd5ForFile(path.toFile()));
     }
 
-    /// Index of the last entry that the state contains.
+    /// Returns the log index of the last entry that the snapshot contains.
     long index() {
         return last.getIndex();
     }
 
-    /// Whether the draft is complete, newer than the entry at `index`, and encrypted with the present keys.
+    /// Returns whether the draft is completely written, newer than the entry at `index`, and encrypted with the
+    /// current keys.
     boolean isUsable(long index, DataKeys currentKeys) {
         return digest.isPresent() && file.isOpen() && last.getIndex() > index && keys.equals(currentKeys);
     }
 
-    /// Gives the written file its final name, durably: the entries that it replaces are deleted next.
+    /// Renames the written file to the final snapshot name. Fsyncs the directory, because the replaced log entries
+    /// are deleted next.
     SingleFileSnapshotInfo publish() throws IOException {
         MD5Hash written = digest.orElseThrow();
         Files.move(path, target, StandardCopyOption.ATOMIC_MOVE);
@@ -84,7 +90,7 @@ final class SnapshotDraft implements AutoCloseable {
         return new SingleFileSnapshotInfo(new FileInfo(target, written), last);
     }
 
-    /// Deletes the file unless it was published.
+    /// Closes the draft, and deletes the temporary file unless the snapshot was published.
     @Override
     public void close() throws IOException {
         file.close();

@@ -12,8 +12,8 @@ import org.apache.ratis.protocol.SnapshotManagementRequest;
 import org.apache.ratis.rpc.CallId;
 import org.apache.ratis.server.RaftServer;
 
-/// Takes snapshots when they are due and deletes what they replace. Ratis's own settings are fixed when it starts,
-/// but the cluster's may change at any time.
+/// Takes Raft snapshots and purges the replaced log entries. Ratis's own snapshot settings are fixed at startup,
+/// but the cluster's settings may change at any time.
 final class Snapshots {
     private static final System.Logger LOG = System.getLogger(Snapshots.class.getName());
     private static final long SNAPSHOT_TIMEOUT_MILLIS = 60_000;
@@ -34,12 +34,13 @@ final class Snapshots {
         this.group = group;
     }
 
-    /// Whether to delete all older snapshots and all entries that the newest one contains.
+    /// Returns whether all older snapshots, and all entries in the newest snapshot, must be deleted regardless of
+    /// the retention settings.
     boolean isFullPurgePending() {
         return isFullPurgePending;
     }
 
-    /// Takes one snapshot that replaces everything written before.
+    /// Takes a snapshot in the background, and deletes all earlier snapshots and log entries.
     void takeAndPurgeAll() {
         isFullPurgePending = true;
         Thread _ = Thread.ofVirtual().name("snapshot-only").start(() -> {
@@ -59,14 +60,14 @@ final class Snapshots {
         });
     }
 
-    /// Takes a snapshot on another thread, unless one is being taken.
+    /// Takes a snapshot on another thread, unless a snapshot is already in progress.
     void take(Retention retention) {
         if (!snapshotPermit.tryAcquire()) {
             return;
         }
         try {
             SnapshotDraft draft = state.beginSnapshot();
-            // Seconds of computing would occupy one of the few threads that carry all virtual ones.
+            // Seconds of computation would occupy one of the few carrier threads of all virtual threads.
             Thread _ = Thread.ofPlatform().name("snapshot").daemon().start(() -> writeAndPublish(draft, retention));
         } catch (IOException failed) {
             snapshotPermit.release();
@@ -74,9 +75,10 @@ final class Snapshots {
         }
     }
 
-    /// Writes the state from memory to a new snapshot, and deletes the files that it replaces. Returns at once.
+    /// Repairs a corrupt log or snapshot file in the background: writes a new snapshot from memory, and deletes
+    /// the replaced files.
     ///
-    /// @param damage names the file, for the daemon's log
+    /// @param damage the description of the damaged file, for the daemon's log
     void replaceDamaged(String damage) {
         if (!snapshotPermit.tryAcquire()) {
             return;

@@ -1,4 +1,4 @@
 package io.panal.consensus.log;
 
-/// A member's state and the receiver of its events.
+/// Pairs the state machine of a Raft member with the listener for the member's events.
 public record StateAndListener(ReplicatedState state, ConsensusListener listener) {}

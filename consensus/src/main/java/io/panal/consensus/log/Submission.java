@@ -2,22 +2,23 @@ package io.panal.consensus.log;
 
 import java.util.Optional;
 
-/// The result of submitting an entry.
+/// The result of submitting an entry to the Raft log.
 public sealed interface Submission {
-    /// The entry has been applied on this member.
+    /// The entry was committed at the given log index, and has been applied on this member.
     record Committed(long index) implements Submission {}
 
-    /// The entry is not in the log and never will be: this member did not lead in the given term.
+    /// The entry will never take effect, because this member was not the leader of the given term.
     ///
-    /// @param leader the leader's node, if known
+    /// @param leader the leader's node ID, if known
     record NotLeader(Optional<String> leader) implements Submission {}
 
-    /// The entry is not in the log: it is larger than [Consensus#ENTRY_BYTES_MAX].
+    /// The entry was rejected for exceeding [Consensus#ENTRY_BYTES_MAX].
     record TooLarge(int bytes) implements Submission {}
 
-    /// The entry is not in the log: too many are waiting.
+    /// The entry was not appended, because too many entries are pending or the disk is full.
     record Busy(String reason) implements Submission {}
 
-    /// The entry may be in the log: the leadership was lost, or the time limit passed, before the answer.
+    /// The entry may or may not be in the log: the leadership was lost, or the timeout expired, before the result
+    /// was known.
     record Unknown(String reason) implements Submission {}
 }

@@ -19,7 +19,7 @@ import org.apache.ratis.rpc.CallId;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
-/// Sends this member's proposals to the log and returns their results.
+/// Submits this member's proposals to the local Ratis server, and converts each reply to a [Submission].
 final class Submissions {
     private final RaftServer server;
     private final RaftPeerId self;
@@ -36,7 +36,10 @@ final class Submissions {
         this.leader = leader;
     }
 
-    /// @param outcome called once, on a thread of Ratis or of the caller; must not block
+    /// Submits a proposal to the Raft log asynchronously.
+    ///
+    /// @param outcome the callback for the result, called once on a Ratis thread or the caller's thread; must not
+    ///     block
     void send(Proposal proposal, Consumer<Submission> outcome) {
         var request = RaftClientRequest.newBuilder()
                 .setClientId(client)

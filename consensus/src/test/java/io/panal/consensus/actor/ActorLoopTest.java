@@ -15,7 +15,8 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// An actor that has not started yet stands for one that is behind.
+/// Verifies the mailbox limits and the backpressure of [ActorLoop]. An actor that has not started yet simulates an
+/// actor that lags behind.
 @Timeout(120)
 class ActorLoopTest {
     private static final int MAILBOX_CAPACITY = ActorLoop.OFFERED_BYTES_MAX / ActorLoop.EVENT_BYTES_MIN;
@@ -24,7 +25,7 @@ class ActorLoopTest {
     private final BlockingQueue<Integer> handled = new LinkedBlockingQueue<>();
     private final List<String> fatalErrors = new CopyOnWriteArrayList<>();
 
-    /// Each event is its own effect.
+    /// An actor that returns each event unchanged as the only effect.
     private record Echo() implements Actor<Integer, Integer> {
         @Override
         public List<Integer> on(Integer event, Instant now) {

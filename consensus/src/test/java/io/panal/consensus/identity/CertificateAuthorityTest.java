@@ -31,6 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Verifies the swarm's CA: issuing and validating node certificates, root rotation, and storing and locking a
+/// node's credentials.
 class CertificateAuthorityTest {
     private final Instant now = Instant.now();
     private final CertificateAuthority ca = CertificateAuthority.create(now);
@@ -98,7 +100,8 @@ class CertificateAuthorityTest {
         return generator.generateKeyPair();
     }
 
-    /// Made of eight primes, because the search for two large ones can take a minute.
+    /// Returns an RSA key pair with a modulus of `bits` bits. The modulus is the product of eight primes, because
+    /// the search for two large primes can take a minute.
     private static KeyPair rsaKey(int bits) throws GeneralSecurityException {
         BigInteger prime = BigInteger.valueOf(255).shiftLeft(bits / 8 - 8);
         BigInteger modulus = BigInteger.ONE;

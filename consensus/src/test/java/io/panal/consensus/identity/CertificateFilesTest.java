@@ -12,11 +12,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/// Verifies that [CertificateFiles] detects corruption of the node's key file and of the root CA certificate.
 class CertificateFilesTest {
     @TempDir
     private Path directory;
 
-    /// Of a trusted root, TLS uses only the name and the key.
+    /// Returns the parts of the credentials that affect TLS: the private key, the chain, and only the subject and
+    /// public key of the trusted root.
     private static List<Object> partsUsedByTls(Credentials credentials) {
         var root = credentials.roots().getFirst();
         return List.of(

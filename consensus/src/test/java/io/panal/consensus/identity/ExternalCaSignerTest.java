@@ -28,7 +28,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// A server that lies in the way that its path names. The node's `ExternalCaTest` uses the real cfssl.
+/// Verifies that invalid responses of an external CA are rejected.
+///
+/// The CA is a fake HTTPS server, and the URL's path selects the fault in the response. The node's
+/// `ExternalCaTest` uses the real cfssl.
 class ExternalCaSignerTest {
     private static final NodeName NODE = new NodeName("node", NodeRole.WORKER, "swarm");
     private static final Duration DAY = Duration.ofDays(1);

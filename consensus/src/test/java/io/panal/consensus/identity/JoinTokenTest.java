@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/// Verifies the format, the parsing and the CA pinning of [JoinToken].
 class JoinTokenTest {
     private final CertificateAuthority ca = CertificateAuthority.create(Instant.now());
 
@@ -29,7 +30,8 @@ class JoinTokenTest {
         assertThat(one.sameAs(JoinToken.parse(one.toString()).orElseThrow())).isTrue();
     }
 
-    /// As shown by Docker when it refuses an authority.
+    /// Verifies that the fingerprint is the token's CA digest in hexadecimal, as Docker prints the digest when
+    /// rejecting a CA.
     @Test
     void theFingerprintIsTheDigestInHexadecimal() {
         JoinToken token = JoinToken.parse("SWMTKN-1-" + "1".repeat(50) + "-5x92zb4snn0i92o1gzc9nbmfs")

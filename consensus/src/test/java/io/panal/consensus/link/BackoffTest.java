@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
+/// Verifies the exponential backoff between a node's attempts to open a session with a manager.
 class BackoffTest {
     private final Backoff backoff = new Backoff();
 

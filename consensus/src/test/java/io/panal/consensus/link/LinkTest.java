@@ -59,6 +59,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/// Verifies the mutual TLS links between nodes on the loopback interface: joining, certificate renewal, sessions,
+/// streams, and forwarding to the leader.
 class LinkTest {
     private static final String CLUSTER = "linkcluster";
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
@@ -70,7 +72,7 @@ class LinkTest {
     private final JoinToken workerToken = JoinToken.create(ca.certificate(), new SecureRandom());
     private final AtomicInteger admittedCount = new AtomicInteger();
     private final List<ManagerFixture> managers = new ArrayList<>();
-    /// The swarm's state, the same on every manager.
+    /// The role of each node, by node ID. Replaces the swarm's state, and is shared by all managers.
     private final Map<String, NodeRole> nodeRoles = new ConcurrentHashMap<>();
     private final List<AutoCloseable> closeables = new CopyOnWriteArrayList<>();
     private ManagerFixture firstManager;
@@ -96,13 +98,14 @@ class LinkTest {
         }
     }
 
-    /// The identity of a node in the swarm.
+    /// Adds a node to the swarm's state, and returns a TLS identity for the node.
     private Identity registerNode(String id, NodeRole role) throws IOException {
         nodeRoles.put(id, role);
         return issueIdentity(id, role);
     }
 
-    /// The identity of a node that the swarm's state does not contain, or no longer.
+    /// Returns a TLS identity with a valid certificate without adding the node to the swarm's state, as for an
+    /// unknown or removed node.
     private Identity issueIdentity(String id, NodeRole role) throws IOException {
         KeyPair key = SigningRequest.newKey();
         var certificate = ca.issue(
@@ -114,7 +117,8 @@ class LinkTest {
                 Credentials.of(key.getPrivate(), Pem.text(List.of(certificate)), ca.certificateText()));
     }
 
-    /// A manager with its services; a follower redirects everything to the leader.
+    /// A manager with a real link server and Raft log, and with fake services that record events. A follower
+    /// redirects every request to the leader.
     private final class ManagerFixture implements Enrollment, ManagerServices, ReplicatedState, ConsensusListener {
         final String id;
         final Identity identity;
@@ -362,7 +366,9 @@ class LinkTest {
         };
     }
 
-    /// Repeats requests that were not processed, as a caller must.
+    /// Forwards a request to the leader, and retries while the request was not processed, as every caller must.
+    ///
+    /// @return the response, or empty after the timeout
     private static Optional<byte[]> forwardWithRetry(ManagerLinks calls, String leader) throws Exception {
         Instant deadline = Instant.now().plus(TIMEOUT);
         Optional<byte[]> response = Optional.empty();
@@ -391,7 +397,9 @@ class LinkTest {
         return joinManager(id, () -> {});
     }
 
-    /// @param beforeJoin runs after the introduction and before the request to be added
+    /// Starts a manager and adds the manager to the Raft group of the first manager.
+    ///
+    /// @param beforeJoin the callback that runs after the introduction and before the request to be added
     private ManagerFixture joinManager(String id, Runnable beforeJoin) throws Exception {
         var manager = new ManagerFixture(id);
         var calls = new ManagerLinks(manager.identity);
@@ -479,7 +487,8 @@ class LinkTest {
                                 .isEqualTo(new NodeName("worker1", NodeRole.MANAGER, CLUSTER)));
     }
 
-    /// Like a manager's own node when others reach it at an address that is not on its host.
+    /// Verifies that a node dials a manager at a mapped address instead of the advertised address. A manager's own
+    /// node needs the mapping when the advertised address is not on the manager's host.
     @Test
     void aNodeDialsTheMappedAddressOfAManager() throws Exception {
         String advertised = "203.0.113.9:2377";
@@ -530,6 +539,7 @@ class LinkTest {
         assertThat(firstManager.events).contains("closed worker1");
     }
 
+    /// Verifies that a node that does not read cannot consume more of a manager's memory by opening more sessions.
     /// gRPC keeps the unread messages of a session that has ended.
     @Test
     void unreadMessagesAreLimitedAcrossAllSessionsOfANode() throws Exception {

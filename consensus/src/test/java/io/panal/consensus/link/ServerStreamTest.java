@@ -7,8 +7,10 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.thirdparty.io.grpc.stub.ServerCallStreamObserver;
 import org.junit.jupiter.api.Test;
 
+/// Verifies that closing a [ServerStream] unblocks a waiting reader.
 class ServerStreamTest {
-    /// As a call whose connection has broken unnoticed: it takes everything, and never calls back.
+    /// A fake gRPC call whose connection has broken unnoticed: the call accepts every message and never invokes a
+    /// callback.
     private static final class SilentCall extends ServerCallStreamObserver<byte[]> {
         @Override
         public boolean isCancelled() {

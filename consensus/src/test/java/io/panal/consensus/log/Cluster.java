@@ -30,7 +30,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 
-/// Members in this process, each with its own directory and port on 127.0.0.1.
+/// A Raft cluster for tests. All members run in this process, each with a separate directory and a port on
+/// 127.0.0.1.
 final class Cluster implements AutoCloseable {
     static final long SNAPSHOT_ENTRIES = 500;
     static final String CLUSTER = "cluster1cluster1cluster1x";
@@ -51,16 +52,18 @@ final class Cluster implements AutoCloseable {
         prefix = "t" + Integer.toString(Math.abs(directory.toString().hashCode()), 36);
     }
 
-    /// A state that is the list of its entries, without the blanks that pad them.
+    /// A replicated state machine that stores the applied entries as a list of strings, without trailing padding.
     static final class EntryListState implements ReplicatedState {
-        /// A test takes the permit to keep snapshots from being written.
+        /// Blocks the writing of snapshots while a test holds the permit.
         final Semaphore snapshotPermit = new Semaphore(1);
 
         private final List<String> entries = new ArrayList<>();
         private final Runnable beforeApply;
         volatile boolean failsToApply;
 
-        /// @param beforeApply runs before an entry is applied
+        /// Creates an empty state machine.
+        ///
+        /// @param beforeApply the callback that runs before each entry is applied
         EntryListState(Runnable beforeApply) {
             this.beforeApply = beforeApply;
         }
@@ -204,7 +207,8 @@ final class Cluster implements AutoCloseable {
         return node;
     }
 
-    /// Sends the lists of all other running members to a member, as the links do.
+    /// Sends the membership list of every other running member to `recipient`, as the links between managers do in
+    /// the daemon.
     void sendMemberships(MemberUnderTest recipient) {
         for (MemberUnderTest other : members.values()) {
             Consensus peer = other.consensus;
@@ -253,7 +257,9 @@ final class Cluster implements AutoCloseable {
         return node.consensus != null && node.consensus.isLeader();
     }
 
-    /// Submits an entry to the leader until it is committed.
+    /// Submits an entry to the current leader, and retries until the entry is committed.
+    ///
+    /// @throws IllegalStateException if the entry is not committed within 30 seconds
     void write(String text) throws InterruptedException {
         // Does not use the clock, which may jump.
         long deadline = System.nanoTime() + Duration.ofSeconds(30).toNanos();

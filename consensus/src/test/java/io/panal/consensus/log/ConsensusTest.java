@@ -32,6 +32,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/// Verifies the Raft log with real Ratis members: restarts, elections, membership changes, snapshots, encryption
+/// and a full disk.
 class ConsensusTest {
     @TempDir
     private Path directory;
@@ -72,7 +74,10 @@ class ConsensusTest {
         assertThat(one.state.all()).containsExactly("x", "y", "z");
     }
 
-    /// The note of the last commit is held back for a next entry, and must be sent when none comes.
+    /// Verifies that a follower applies the last committed entry after restarting without a leader.
+    ///
+    /// The record of the last commit index is delayed to accompany the next entry, and must be sent even when no
+    /// entry follows.
     @Test
     void aFollowerThatRestartsAloneHasTheLastEntry() throws Exception {
         MemberUnderTest leader = cluster.bootstrap("a");
@@ -232,7 +237,8 @@ class ConsensusTest {
         assertThat(c.consensus.members()).hasSize(3);
     }
 
-    /// A member that learns of its removal erases its log, which the others may need until the removal is committed.
+    /// Verifies that a member's removal is reported only after the commit. A member that is notified of its
+    /// removal erases the local log, which the other members may need until the removal is committed.
     @Test
     void aMembersRemovalIsReportedOnlyAfterTheCommit() throws Exception {
         MemberUnderTest a = cluster.bootstrap("a");

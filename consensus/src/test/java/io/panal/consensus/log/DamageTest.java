@@ -20,12 +20,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A member never runs with damaged files, and a leader never sends them.
+/// Verifies that a Raft member never runs with corrupt files, and that a leader never sends corrupt files.
 class DamageTest {
     private static final int ENTRIES = 20;
     private static final String SNAPSHOT = "snapshot\\.\\d+_\\d+";
     private static final String OPEN_SEGMENT = "log_inprogress_\\d+";
-    /// With the second one, a length reaches beyond the end of the file.
+    /// The four-byte patterns with which the tests corrupt files. The second pattern makes a length field point
+    /// beyond the end of the file.
     private static final List<byte[]> GARBAGE = List.of(
             new byte[] {-1, -1, -1, -1}, new byte[] {-1, -1, 1, 8}, new byte[4], new byte[] {'X', 'X', 'X', 'X'});
 
@@ -93,7 +94,9 @@ class DamageTest {
                                 >= last);
     }
 
-    /// A new term begins a new segment, so the snapshot replaces the former one.
+    /// Writes entries and compacts the log, so that only the snapshot contains the entries.
+    ///
+    /// The restart begins a new term and thus a new segment, so the snapshot replaces the previous segment.
     private void writeAndCompactEntries() throws Exception {
         write(ENTRIES, 100);
         first.restartAfterClose();
@@ -102,8 +105,10 @@ class DamageTest {
         Cluster.await("the purge", () -> files(first, "log_0-\\d+").isEmpty());
     }
 
-    /// A change of keys writes entries of 1.25 MiB, and Ratis reserves as much ahead of them. It cuts the rest off
-    /// only when it closes the file.
+    /// Verifies that a long run of zeros at the end of the open segment does not count as corruption.
+    ///
+    /// A key rotation writes entries of 1.25 MiB, and Ratis preallocates as much space ahead. Ratis truncates the
+    /// unused space only when closing the file.
     @Test
     void aMemberStartsAfterACrashWithALargePreallocatedSegmentTail() throws Exception {
         write(2, 5 << 18);

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests the rotation of keys with real files.
+/// Verifies the rotation of the data keys that encrypt the Raft log, with real files.
 class KeyRotationTest {
     private static final long PURPOSE = 7;
 
@@ -64,7 +64,9 @@ class KeyRotationTest {
         return found;
     }
 
-    /// A file that is deleted while it is read counts as containing the text; the test then checks again.
+    /// Returns whether a log segment or a snapshot of the member contains `piece`.
+    ///
+    /// A file that is deleted during the read counts as a match, so that the test checks again.
     private static boolean logFilesContain(MemberUnderTest member, String piece) {
         try {
             for (Path file : files(member, "(log_|snapshot).*")) {
@@ -78,7 +80,7 @@ class KeyRotationTest {
         }
     }
 
-    /// A part of the first entries as stored on this member's disk.
+    /// Returns 64 bytes of the first log entries, as stored on the member's disk.
     private static String ciphertextSample(MemberUnderTest member) throws IOException {
         byte[] content = Files.readAllBytes(files(member, "log_inprogress.*").getFirst());
         return new String(Arrays.copyOfRange(content, 1500, 1564), StandardCharsets.ISO_8859_1);
@@ -164,7 +166,8 @@ class KeyRotationTest {
         }
     }
 
-    /// The information that it received before joining is older than the key that encrypts the log.
+    /// Verifies that a joining manager is added only after receiving the newest data key. The manager's
+    /// [JoiningInformation] can be older than the key that encrypts the log.
     @Test
     void aJoiningManagerReceivesNewKeysFirst() throws Exception {
         MemberUnderTest a = cluster.bootstrap("a");
@@ -208,7 +211,8 @@ class KeyRotationTest {
         Cluster.await("settled keys", () -> keys(late).settledId() == 2);
     }
 
-    /// The member has the entry with the key and has acknowledged it.
+    /// Verifies that a member can decrypt a snapshot with a key that the member had not applied before a crash.
+    /// The member has stored and acknowledged the log entry with the key.
     @Test
     void aMemberThatCrashedBeforeApplyingAKeyReadsTheNextSnapshot() throws Exception {
         MemberUnderTest a = cluster.bootstrap("a");

@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/// Tests the limits for connections without a certificate.
+/// Verifies the limits that [PortClients] sets for connections to the managers' port, especially for connections
+/// without a certificate.
 class PortClientsTest {
     private static final InetAddress FLOODING_ADDRESS = InetAddress.ofLiteral("192.0.2.1");
     private static final InetAddress NODE_ADDRESS = InetAddress.ofLiteral("192.0.2.2");
@@ -23,7 +24,7 @@ class PortClientsTest {
         return clients.register(from, () -> closed.add(name));
     }
 
-    /// Opens as many connections as the limit, as fast as allowed.
+    /// Opens the maximum number of untrusted connections from a single address, at the highest permitted rate.
     private void flood() {
         for (int i = 0; i < PortClients.UNTRUSTED_CONNECTIONS_MAX; i++) {
             now = now.plus(PortClients.HANDSHAKE_REFILL_INTERVAL);

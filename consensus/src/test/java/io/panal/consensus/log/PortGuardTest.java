@@ -24,7 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests what a client without a certificate can use of the managers' port.
+/// Verifies that an untrusted client, which has no certificate, cannot exhaust the connections or the CPU of the
+/// managers' port.
 @Timeout(120)
 class PortGuardTest {
     private static final int FLOOD_CONNECTIONS = 2 * PortClients.UNTRUSTED_CONNECTIONS_MAX;
@@ -51,7 +52,8 @@ class PortGuardTest {
         cluster.close();
     }
 
-    /// Strangers connect from their own addresses.
+    /// Opens a TCP connection to the manager from the source address `from`, because untrusted clients have other
+    /// addresses than the members.
     private Socket connectFrom(String from) throws IOException {
         var socket = new Socket();
         sockets.add(socket);
@@ -74,7 +76,7 @@ class PortGuardTest {
         return socket;
     }
 
-    /// Whether the server closes the connection while this side sends nothing.
+    /// Returns whether the server closes an idle connection before the socket's read timeout.
     private static boolean isClosedByServer(Socket socket) {
         try {
             int nextByte = socket.getInputStream().read();

@@ -9,6 +9,7 @@ import org.apache.ratis.util.Daemon;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/// Verifies how a member handles a Ratis thread that dies of an uncaught exception.
 class RatisThreadGroupTest {
     @TempDir
     private Path directory;

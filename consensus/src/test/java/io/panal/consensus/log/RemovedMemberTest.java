@@ -43,7 +43,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests that a removed manager that continues to run, with a certificate that is valid for months, harms nobody.
+/// Verifies that a removed manager cannot disrupt the Raft group, even if the manager keeps running with a
+/// certificate that is valid for months.
 class RemovedMemberTest {
     private static final long FUTURE_TERM = 1000;
 
@@ -76,7 +77,10 @@ class RemovedMemberTest {
         return member.consensus.info().orElseThrow().getCurrentTerm();
     }
 
-    /// The list of members is shorter already in the joint configuration, in which the removed one still votes.
+    /// Waits until the member has a final Raft configuration of three members.
+    ///
+    /// The plain member list is already shorter in the joint configuration, in which the removed member still
+    /// votes.
     private static void awaitRemoval(MemberUnderTest member) throws InterruptedException {
         Cluster.await(
                 "the news",
@@ -217,7 +221,7 @@ class RemovedMemberTest {
         assertThat(c.consensus.leader()).contains(fresh.nodeId);
     }
 
-    /// Collects a stream's messages and its end.
+    /// Collects the messages and the final status code of a gRPC stream.
     private static final class Responses<T> implements StreamObserver<T> {
         private final BlockingQueue<Object> all = new ArrayBlockingQueue<>(100);
 
@@ -242,7 +246,7 @@ class RemovedMemberTest {
         }
     }
 
-    /// Makes Ratis's own calls directly, with a member's certificate.
+    /// Calls Ratis's gRPC methods directly, with a member's certificate.
     private static final class RawRaftClient {
         private final RaftRpcRequestProto requestHeader;
         final ManagedChannel channel;

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests the settings for snapshots and the log, which may change while members run.
+/// Verifies the [Retention] settings for Raft snapshots and log entries, which may change while the members run.
 class RetentionTest {
     @TempDir
     private Path directory;

@@ -17,54 +17,60 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Reads the descriptions of vendors' devices in some directories, and adds devices to containers. Later
-/// directories take precedence.
+/// Reads vendors' CDI specification files from a list of directories, and injects the devices into containers.
+/// Later directories take precedence.
 public final class CdiDevices {
-    /// The directories that vendors' tools write to.
+    /// The standard CDI directories, to which vendors' tools write.
     public static final List<Path> DEFAULT_DIRECTORIES = List.of(Path.of("/etc/cdi"), Path.of("/var/run/cdi"));
 
     private static final String CDI_DRIVER = "cdi";
-    /// The supported vendors of GPUs, and how to create descriptions of their devices.
+    /// The supported GPU vendors, each with the instruction for generating the CDI file.
     private static final List<GpuVendor> GPU_VENDORS = List.of(
             new GpuVendor(
                     "nvidia",
                     "install nvidia-container-toolkit, and run: nvidia-ctk cdi generate --output=/etc/cdi/nvidia.yaml"),
             new GpuVendor("amd", "install amd-container-toolkit, and run: amd-ctk cdi generate --output=/etc/cdi/amd.json"));
-    /// Every described GPU has all of these.
+    /// The capabilities that a GPU request may name. Every GPU in a CDI file is assumed to have all capabilities.
     private static final Set<String> GPU_CAPABILITIES =
             Set.of("gpu", "nvidia", "amd", "compute", "compat32", "graphics", "utility", "video", "display");
 
     private final List<Path> directories;
 
+    /// A GPU vendor's name, and the advice to show when the vendor's CDI file is missing.
     private record GpuVendor(String vendor, String remedy) {
         String kind() {
             return vendor + ".com/gpu";
         }
     }
 
-    /// @param devices the devices, by their full names
-    /// @param errors messages about invalid files
+    /// The result of reading all CDI files.
+    ///
+    /// @param devices the devices by fully qualified name
+    /// @param errors the messages about invalid files
     private record Catalog(Map<String, DeviceDefinition> devices, List<String> errors) {}
 
+    /// One CDI device's edits to a container, with the file that defines the device.
     private record DeviceDefinition(CdiFile file, ContainerEdits edits) {}
 
+    /// Creates a reader of the given CDI directories. Later directories take precedence.
     public CdiDevices(List<Path> directories) {
         this.directories = List.copyOf(directories);
     }
 
+    /// Returns the directories that are searched for CDI files.
     public List<Path> directories() {
         return directories;
     }
 
-    /// The full names of all devices, sorted.
+    /// Returns the fully qualified names of all CDI devices on this host, sorted.
     public List<String> names() throws IOException {
         return List.copyOf(read().devices().keySet());
     }
 
-    /// Adds the requested devices to a container's runtime specification.
+    /// Adds the requested devices to a container's OCI runtime specification.
     ///
-    /// @param specification is changed
-    /// @throws IOException if a device is not available; the message names it and the reason
+    /// @param specification the specification, which is modified in place
+    /// @throws IOException if a device is not available; the message names the device and the reason
     public void inject(List<CdiRequest> requests, ObjectNode specification) throws IOException {
         Catalog catalog = read();
         Set<String> requested = resolveDeviceNames(requests, catalog);
@@ -80,9 +86,9 @@ public final class CdiDevices {
         }
     }
 
-    /// Checks that the requested devices are described on this host.
+    /// Checks that this host's CDI files define all requested devices.
     ///
-    /// @throws IOException if one is not
+    /// @throws IOException if a device is missing or the request is invalid
     public void require(CdiRequest request) throws IOException {
         Set<String> _ = resolveDeviceNames(List.of(request), read());
     }
@@ -176,7 +182,8 @@ public final class CdiDevices {
         return known;
     }
 
-    /// If two files of one directory describe the same device, neither is used.
+    /// Adds the devices of one directory's CDI files to the catalog. A device that two files of the directory
+    /// define is excluded.
     private static void read(Path directory, Catalog catalog) throws IOException {
         Map<String, DeviceDefinition> found = new TreeMap<>();
         Set<String> duplicates = new HashSet<>();

@@ -15,14 +15,15 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// A file that describes devices of one kind, in YAML or JSON. YAML 1.2 includes JSON, so one parser reads both.
+/// A CDI specification file with devices of one kind, in YAML or JSON. YAML 1.2 includes JSON, so one parser reads
+/// both.
 ///
-/// Source: the Container Device Interface's `SPEC.md`, versions 0.3.0 to 1.0.0. The check which version has which
-/// field follows Docker Engine 28.5.
+/// Source: the Container Device Interface's `SPEC.md`, versions 0.3.0 to 1.0.0. The minimum version of each field
+/// follows Docker Engine 28.5.
 ///
-/// @param kind `VENDOR/CLASS`
-/// @param devices the changes for each device, by its name
-/// @param common the changes for every container that gets any of the devices
+/// @param kind the device kind, `VENDOR/CLASS`
+/// @param devices the container edits of each device, by device name
+/// @param common the edits for every container that gets any of the devices
 record CdiFile(Path path, String kind, Map<String, ContainerEdits> devices, ContainerEdits common) {
     private static final List<String> VERSIONS =
             List.of("0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "1.0.0");
@@ -31,7 +32,9 @@ record CdiFile(Path path, String kind, Map<String, ContainerEdits> devices, Cont
     private static final String KIND_PATTERN = "[a-zA-Z]([a-zA-Z0-9_.-]*[a-zA-Z0-9])?/[a-zA-Z]([a-zA-Z0-9_.-]*[a-zA-Z0-9])?";
     private static final String DEVICE_NAME_PATTERN = "[a-zA-Z0-9]([a-zA-Z0-9_.:-]*[a-zA-Z0-9])?";
 
-    /// @throws IOException if the file is invalid; the message says why
+    /// Parses and validates a CDI specification file.
+    ///
+    /// @throws IOException if the file is invalid; the message gives the reason
     static CdiFile read(Path path) throws IOException {
         JsonNode tree = parseYaml(Files.readString(path));
         rejectUnknownFields(tree, FIELDS);
@@ -92,6 +95,7 @@ record CdiFile(Path path, String kind, Map<String, ContainerEdits> devices, Cont
         }
     }
 
+    /// Returns the oldest CDI version that supports all features used in this file.
     private String minimumVersion(JsonNode tree) {
         List<ContainerEdits> all =
                 Stream.concat(devices.values().stream(), Stream.of(common)).toList();

@@ -13,7 +13,8 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/// The changes to a container's runtime specification that come with a device: `containerEdits`, already checked.
+/// The validated `containerEdits` of a CDI file: the changes that a device requires in a container's OCI runtime
+/// specification.
 record ContainerEdits(JsonNode tree) {
     private static final Set<String> FIELDS =
             Set.of("env", "deviceNodes", "hooks", "mounts", "intelRdt", "additionalGids");
@@ -26,7 +27,9 @@ record ContainerEdits(JsonNode tree) {
     private static final Set<String> INTEL_RDT_FIELDS =
             Set.of("closID", "l3CacheSchema", "memBwSchema", "enableCMT", "enableMBM");
 
-    /// @throws IOException if they are invalid; the message says why
+    /// Validates and wraps the `containerEdits` object of a CDI file.
+    ///
+    /// @throws IOException if the edits are invalid; the message gives the reason
     static ContainerEdits of(JsonNode tree) throws IOException {
         CdiFile.rejectUnknownFields(tree, FIELDS);
         validateEnvironment(tree);
@@ -86,14 +89,15 @@ record ContainerEdits(JsonNode tree) {
         return !tree.path(field).isEmpty();
     }
 
-    /// Whether an element of a list has a field.
+    /// Returns whether any element of the named list in these edits has the given field.
     boolean has(String list, String field) {
         return tree.path(list).valueStream().anyMatch(element -> element.has(field));
     }
 
-    /// Applies the changes to a specification.
+    /// Adds the environment variables, device nodes, mounts, hooks and groups of these edits to an OCI runtime
+    /// specification.
     ///
-    /// @throws IOException if the host does not have the device
+    /// @throws IOException if the host lacks a device
     void apply(ObjectNode specification) throws IOException {
         ObjectNode process = specification.withObjectProperty("process");
         for (JsonNode variable : tree.path("env")) {
@@ -124,7 +128,7 @@ record ContainerEdits(JsonNode tree) {
         }
     }
 
-    /// Sets a variable; an existing one keeps its position.
+    /// Adds a `NAME=value` environment variable to the list, or overwrites the variable of the same name in place.
     private static void putVariable(ArrayNode variables, JsonNode variable) {
         String name = variable.asString().substring(0, variable.asString().indexOf('=') + 1);
         for (int i = 0; i < variables.size(); i++) {
@@ -136,12 +140,14 @@ record ContainerEdits(JsonNode tree) {
         variables.add(variable);
     }
 
+    /// Selects the elements of a JSON array that a new element replaces.
     @FunctionalInterface
     private interface DuplicateMatcher {
+        /// Returns whether the existing element is replaced by the new element.
         boolean matches(JsonNode other);
     }
 
-    /// Appends an element, and removes those that it replaces.
+    /// Removes the matching elements from a JSON array, and appends the replacement.
     private static void replace(ArrayNode list, DuplicateMatcher matcher, JsonNode replacement) {
         list.removeIf(matcher::matches);
         list.add(replacement);
@@ -178,7 +184,8 @@ record ContainerEdits(JsonNode tree) {
         }
     }
 
-    /// Type and numbers of the device: from the file, otherwise from the host's device node.
+    /// Sets a device's type and major and minor numbers from the CDI file, or otherwise from the host's device
+    /// node.
     private static void fillTypeAndNumbers(JsonNode requested, ObjectNode device) throws IOException {
         String type = text(requested, "type");
         if (type.equals("p") || (!type.isEmpty() && requested.path("major").asLong(0) != 0)) {
@@ -199,7 +206,8 @@ record ContainerEdits(JsonNode tree) {
         device.put("minor", node.get().minor());
     }
 
-    /// A mount must follow those above it.
+    /// Adds these edits' mounts, then sorts all mounts by path depth, because a mount must follow the mounts of
+    /// its parent directories.
     private void addMounts(ArrayNode mounts) {
         for (JsonNode requested : tree.path("mounts")) {
             ObjectNode mount = JsonNodeFactory.instance.objectNode();

@@ -8,18 +8,19 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/// A device node of this host.
+/// A block or character device file of this host.
 ///
-/// @param type `b` or `c`
-/// @param mode permission bits
+/// @param type the letter `b` for block or `c` for character
+/// @param mode the permission bits
 public record DeviceNode(String path, char type, long major, long minor, int mode, Owner owner) {
     private static final int TYPE_MASK = 0170000;
     private static final int CHARACTER = 0020000;
     private static final int BLOCK = 0060000;
 
+    /// The UID and GID that own a device file.
     public record Owner(int user, int group) {}
 
-    /// The device node at a path; empty if there is another kind of file. Links are not followed.
+    /// Reads the device node at a path, without following symlinks. Returns empty for any other type of file.
     public static Optional<DeviceNode> at(Path path) throws IOException {
         Map<String, Object> facts = Files.readAttributes(path, "unix:mode,rdev,uid,gid", LinkOption.NOFOLLOW_LINKS);
         int mode = (int) Objects.requireNonNull(facts.get("mode"));
@@ -35,7 +36,7 @@ public record DeviceNode(String path, char type, long major, long minor, int mod
         };
     }
 
-    /// The same device with another path.
+    /// Returns a copy of this device node with another path.
     public DeviceNode withPath(String newPath) {
         return new DeviceNode(newPath, type, major, minor, mode, owner);
     }

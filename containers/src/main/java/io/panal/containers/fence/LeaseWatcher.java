@@ -18,18 +18,21 @@ import java.util.Collection;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// A shell that outlives the daemon, and kills the control groups of each task whose lease has ended.
+/// Controls a shell process that outlives the daemon and kills the cgroups of each fenced task whose lease has
+/// expired.
 ///
-/// `TASK.lease` has the end in hundredths of a second of `/proc/uptime` with the fence's number, and then a
-/// group in each line. The watcher leaves `TASK.lapsed` when it kills.
+/// The first line of `TASK.lease` holds the expiry, in hundredths of a second of `/proc/uptime`, and the fence's
+/// number; each further line holds a cgroup. The watcher creates `TASK.lapsed` when killing.
 final class LeaseWatcher {
     private static final String LEASE_SUFFIX = ".lease";
     private static final String LAPSED_SUFFIX = ".lapsed";
     private static final String SPARE_SUFFIX = ".spare";
     private static final long MILLIS_PER_CENTISECOND = 10;
 
-    /// It kills with built-in commands, because the host may have no free process. Version 1 has no `cgroup.kill`,
-    /// and its frozen processes die only when they are thawed.
+    /// The shell function that kills all processes in a cgroup tree.
+    ///
+    /// Uses only shell builtins, because the host may be unable to fork. cgroup v1 has no `cgroup.kill`, and
+    /// frozen processes there die only after thawing.
     private static final String KILL_CGROUP_FUNCTION = """
             end() {
                 [ -d "$1" ] || return 0
@@ -64,7 +67,8 @@ final class LeaseWatcher {
     private Duration uptimeAtStart;
     private Optional<ProcessHandle> process = Optional.empty();
 
-    /// Adopts the watcher of the previous daemon.
+    /// Creates the controller for a directory of lease files, and adopts the previous daemon's watcher process if
+    /// still running.
     LeaseWatcher(Path directory) throws IOException {
         this.directory = directory;
         script = directory.resolve("panal-fence");
@@ -82,7 +86,8 @@ final class LeaseWatcher {
         return Duration.ofMillis(Long.parseLong(seconds.replace(".", "")) * MILLIS_PER_CENTISECOND);
     }
 
-    /// The watcher's clock, which nobody can set, and which goes on while the host sleeps.
+    /// Returns the host's uptime, which is the clock of all leases. This clock cannot be set, and continues while
+    /// the host is suspended.
     Duration now() {
         try {
             Duration now = uptime();
@@ -93,7 +98,7 @@ final class LeaseWatcher {
         }
     }
 
-    /// Reads the leases of the previous daemon.
+    /// Loads the previous daemon's lease files into the given lease table.
     void restore(NodeLeases leases) throws IOException {
         if (!Files.isDirectory(directory)) {
             return;
@@ -112,7 +117,9 @@ final class LeaseWatcher {
         }
     }
 
-    /// Two files take turns, so that a renewal needs no room on a full file system.
+    /// Writes a task's lease file atomically, so that the watcher kills the given cgroups at the expiry.
+    ///
+    /// Two files alternate, so that a renewal needs no space on a full file system.
     void watch(Id<Task> task, NodeLeases.Lease lease, Collection<Path> cgroups) throws IOException {
         String lines = cgroups.stream().map(group -> group + "\n").collect(Collectors.joining());
         String text = lease.end().toMillis() / MILLIS_PER_CENTISECOND + " " + lease.fence() + "\n" + lines;
@@ -133,7 +140,7 @@ final class LeaseWatcher {
         Files.move(previous, spare, StandardCopyOption.ATOMIC_MOVE);
     }
 
-    /// Moves the end of each lease to now.
+    /// Rewrites all lease files to expire now.
     void expireAll() throws IOException {
         try (var files = Files.newDirectoryStream(directory, "*" + LEASE_SUFFIX)) {
             for (Path file : files) {
@@ -148,11 +155,13 @@ final class LeaseWatcher {
         Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
     }
 
+    /// Deletes a task's lease files, so that the watcher no longer kills the task.
     void unwatch(Id<Task> task) throws IOException {
         Files.deleteIfExists(directory.resolve(task + SPARE_SUFFIX));
         Files.deleteIfExists(directory.resolve(task + LEASE_SUFFIX));
     }
 
+    /// Creates the marker file which records that a missing or expired lease has stopped the task.
     void markLapsed(Id<Task> task) throws IOException {
         writeAtomically(directory.resolve(task + LAPSED_SUFFIX), "");
     }
@@ -165,7 +174,7 @@ final class LeaseWatcher {
         Files.deleteIfExists(directory.resolve(task + LAPSED_SUFFIX));
     }
 
-    /// Starts the watcher, also in place of one that somebody has killed or stopped.
+    /// Starts the watcher process unless a healthy watcher runs. Replaces a watcher that was killed or stopped.
     void ensureRunning() throws IOException {
         boolean isWell = process.filter(ProcessHandle::isAlive)
                 .flatMap(known -> ProcessStatus.of((int) known.pid()))
@@ -186,7 +195,7 @@ final class LeaseWatcher {
         process = Optional.empty();
     }
 
-    /// Kills what is left in a group now.
+    /// Kills all remaining processes in a cgroup tree at once.
     static void kill(Path cgroup) throws IOException {
         if (Files.isDirectory(cgroup)) {
             Process shell = launch("sh", "-c", KILL_CGROUP_FUNCTION + "end \"$0\" /dev/null", cgroup.toString());

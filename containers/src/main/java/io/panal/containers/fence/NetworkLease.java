@@ -11,7 +11,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
-/// A table in a task's network namespace that lets packets pass only while a set's elements have not expired.
+/// Cuts a fenced task's network when the lease expires: an nf_tables table in the task's network namespace passes
+/// packets only until the elements of a set time out.
 final class NetworkLease implements Closeable {
     private static final String TABLE = "panal_fence";
     private static final String SET = "lease";
@@ -25,6 +26,7 @@ final class NetworkLease implements Closeable {
         netlink = Netlink.netfilter(namespace);
     }
 
+    /// Allows the task's traffic for the given time from now, and creates the table if missing.
     void renew(Duration left) throws IOException {
         try {
             newTransaction().refill(SET, FAMILIES, left).commit(netlink);
@@ -49,6 +51,7 @@ final class NetworkLease implements Closeable {
                 .rule(chain, Expression.drop());
     }
 
+    /// Removes the table, so that the task's traffic no longer depends on a lease.
     void lift() throws IOException {
         newTransaction().removeTable().commit(netlink);
     }
@@ -57,7 +60,7 @@ final class NetworkLease implements Closeable {
         return new Nftables(Nftables.Family.INET, TABLE);
     }
 
-    /// The table stays.
+    /// Closes the netlink socket. The table stays in force.
     @Override
     public void close() throws IOException {
         netlink.close();

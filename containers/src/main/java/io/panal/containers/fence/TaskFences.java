@@ -35,9 +35,10 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// Asks for the leases of this host's fenced tasks, and passes them to the kernel and the watcher. Thread-safe.
+/// Requests leases from the leader for this host's fenced tasks, which may run only while leased, and passes the
+/// leases to the kernel and the [LeaseWatcher]. Thread-safe.
 ///
-/// Without a fenced task, there is neither a thread nor a watcher.
+/// Without a fenced task, there is neither a thread nor a watcher process.
 public final class TaskFences implements AutoCloseable {
     /// The directory of the lease files, below the daemon's exec root.
     static final String DIRECTORY = "fences";
@@ -57,7 +58,8 @@ public final class TaskFences implements AutoCloseable {
     private boolean isRunning;
     private boolean isClosed;
 
-    /// What ends with one task's lease.
+    /// The cgroups to kill and the network to cut when one task's lease expires, and the lease that was last
+    /// applied.
     private static final class Guard {
         final Set<Path> cgroups = new TreeSet<>();
         Optional<NetworkNamespace> namespace = Optional.empty();
@@ -72,29 +74,34 @@ public final class TaskFences implements AutoCloseable {
         }
     }
 
+    /// An I/O action on a task's fence, whose failure is logged instead of thrown.
     private interface Step {
+        /// Performs the I/O action on the fence.
         void run() throws IOException;
     }
 
+    /// Creates the fences of this host, and adopts a running watcher process. Call [#resume] to load existing
+    /// leases.
     public TaskFences(ContainersSettings settings, Supplier<List<Container>> containers) throws IOException {
         this.settings = settings;
         this.containers = containers;
         this.watcher = new LeaseWatcher(settings.run().resolve(DIRECTORY));
     }
 
-    /// Takes over the leases of the previous daemon, once its containers are known.
+    /// Loads the previous daemon's leases and resumes the renewals. Call this after the containers are loaded.
     public synchronized void resume() throws IOException {
         watcher.restore(leases);
         leases.all().keySet().forEach(this::guardOf);
         wakeReconciler();
     }
 
-    /// @param sender must not block
+    /// Sets the callback that sends lease requests to the leader. The callback must not block.
     public synchronized void sendRequestsTo(Consumer<LeaseRequest> sender) {
         requestSender = sender;
     }
 
-    /// Call it before the agent gets these orders.
+    /// Updates the set of fenced tasks from the leader's orders, and requests new leases at once. Call this before
+    /// the agent receives the orders.
     public synchronized void onOrders(List<Assignment> orders) {
         hasUnreportedLapse = false;
         if (leases.all().isEmpty() && orders.stream().allMatch(order -> order.fence() == 0)) {
@@ -106,16 +113,19 @@ public final class TaskFences implements AutoCloseable {
         wakeReconciler();
     }
 
+    /// Records the leases that the leader has granted, and wakes the thread that applies leases.
     public synchronized void onLeaseGranted(LeaseGrant grant) {
         leases.onGrant(grant);
         wakeReconciler();
     }
 
+    /// Returns whether this host tracks the lease of any fenced task.
     public synchronized boolean hasLeases() {
         return !leases.all().isEmpty();
     }
 
-    /// Asks for leases that outlast a planned stop of the daemon, and passes them to the kernel and the watcher.
+    /// Requests leases that outlast a planned stop of the daemon, and applies the leases to the kernel and the
+    /// watcher.
     ///
     /// @return false if no leader has responded in time
     public synchronized boolean extendForStop(Deadline end) throws InterruptedException {
@@ -148,6 +158,7 @@ public final class TaskFences implements AutoCloseable {
         isRunning = false;
     }
 
+    /// Ends abandoned tasks, lifts obsolete fences, applies changed leases, and requests renewals when due.
     private void reconcile() {
         leases.findAbandonedTasks(watcher.now()).forEach(this::onTaskEnded);
         for (Id<Task> task : List.copyOf(guards.keySet())) {
@@ -168,8 +179,8 @@ public final class TaskFences implements AutoCloseable {
         });
     }
 
-    /// Returns the fenced tasks whose process is gone, although containerd has not said so. Their leases are not
-    /// renewed, so the leader learns of their end even if containerd hangs.
+    /// Returns the fenced tasks whose process is gone although containerd has reported no exit. These leases are
+    /// not renewed, so the leader detects the end even if containerd hangs.
     private Set<Id<Task>> findVanishedTasks() {
         Set<Id<Task>> vanished = new TreeSet<>();
         for (Container container : containers.get()) {
@@ -185,13 +196,15 @@ public final class TaskFences implements AutoCloseable {
         return vanished;
     }
 
-    /// Returns whether the watcher ends a task no later than its lease, which gets shorter after a planned stop.
+    /// Returns whether the watcher would kill the task no later than the current lease's expiry. A lease gets
+    /// shorter after a planned stop.
     private boolean isGuarded(Id<Task> task) {
         Duration end = Objects.requireNonNull(leases.all().get(task)).end();
         return guardOf(task).applied.filter(applied -> applied.isExpired(end)).isPresent();
     }
 
-    /// The next round repeats a step that fails, and a lease that is not passed on only ends earlier.
+    /// Runs a step, and logs a new kind of failure instead of throwing. The next reconciliation retries, and a
+    /// renewal that is not applied only ends the lease earlier.
     private void attempt(Step step) {
         try {
             step.run();
@@ -259,7 +272,9 @@ public final class TaskFences implements AutoCloseable {
         guards.remove(task);
     }
 
-    /// Waits until a task may start; one without a fence may at once.
+    /// Blocks until a fenced task has a lease to start. Returns at once for a task without a fence.
+    ///
+    /// @throws IOException if the lease is refused
     public synchronized void awaitLease(Id<Task> task) throws IOException, InterruptedException {
         while (leases.startPermission(task, watcher.now()) == NodeLeases.Permission.AWAITED) {
             wait(POLL_INTERVAL.toMillis());
@@ -269,8 +284,10 @@ public final class TaskFences implements AutoCloseable {
         }
     }
 
-    /// The last check before a container's program runs. Its process waits in its control group by now, so the
-    /// watcher finds it however long the start takes.
+    /// Applies and checks the task's lease as the last step before a container's program runs. The process already
+    /// waits in the cgroup, so the watcher finds the process however long the start takes.
+    ///
+    /// @throws IOException if a fenced task has no lease, or the host has no cgroup freezer
     public synchronized void admit(ContainerPlan plan) throws IOException {
         Optional<Id<Task>> task = taskOf(plan);
         if (task.isEmpty()) {
@@ -291,12 +308,14 @@ public final class TaskFences implements AutoCloseable {
         }
     }
 
+    /// Marks the task's lease as lapsed, and returns the exception that rejects the start.
     private IOException refusal(Id<Task> task) throws IOException {
         watcher.markLapsed(task);
         return ContainersException.failure("the task has no lease");
     }
 
-    /// Kills what is left of a fenced task. Call it before its end is reported, because its successor then starts.
+    /// Kills the remaining processes of a fenced task, and drops the lease. Call this before reporting the task's
+    /// end, because the successor then starts.
     public synchronized void onTaskEnded(Id<Task> task) {
         NodeLeases.Lease lease = leases.all().get(task);
         if (lease == null) {
@@ -312,7 +331,7 @@ public final class TaskFences implements AutoCloseable {
             // The table stays, because the kernel would still send what the task has queued.
             guardOf(task).network.ifPresent(network -> attempt(network::close));
             guards.remove(task);
-            // Its program may have given up without a network, before the watcher came.
+            // The program may have exited for lack of a network before the watcher could kill the task.
             if (lease.isExpired(watcher.now()) && isOrdered) {
                 hasUnreportedLapse = true;
                 watcher.markLapsed(task);
@@ -320,12 +339,13 @@ public final class TaskFences implements AutoCloseable {
         });
     }
 
-    /// Whether its fence has ended a task, or has not let it start.
+    /// Returns whether an expired or missing lease has ended the task or prevented the start.
     public boolean hasLapsed(Id<Task> task) {
         return watcher.hasLapsed(task);
     }
 
-    /// The event for a task's end: the usual one, unless its fence is the cause.
+    /// Returns the event that reports a task's end: `Lapsed` if an expired lease is the cause, otherwise the
+    /// default event.
     public AgentEvent toEndEvent(Id<Task> task, AgentEvent defaultEvent) {
         boolean hasSucceeded = defaultEvent instanceof AgentEvent.Exited exited && exited.exitCode() == 0;
         if (hasSucceeded || !hasLapsed(task)) {
@@ -337,7 +357,8 @@ public final class TaskFences implements AutoCloseable {
         return new AgentEvent.Lapsed(task);
     }
 
-    /// Says why tasks have ended, for as long as no leader can.
+    /// Returns a node condition explaining that expired leases have stopped tasks, until orders from a leader
+    /// arrive again; otherwise an empty list.
     public List<Condition> conditions() {
         String cause = "its fenced tasks are stopped, because it has had no leader with a quorum for %d s"
                 .formatted(Fences.LEASE.toSeconds());
@@ -347,14 +368,14 @@ public final class TaskFences implements AutoCloseable {
                 : List.of();
     }
 
-    /// The task's containers are gone.
+    /// Deletes all fence state of a task whose containers have been removed.
     public synchronized void onTaskRemoved(Id<Task> task) {
         onTaskEnded(task);
         leases.onTaskRemoved(task);
         attempt(() -> watcher.clearLapseMarker(task));
     }
 
-    /// The leases run on for the next daemon.
+    /// Stops renewing leases. The current leases stay in force for the next daemon.
     @Override
     public synchronized void close() {
         isClosed = true;

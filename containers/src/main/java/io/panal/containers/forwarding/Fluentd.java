@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// Sends lines to Fluentd or Fluent Bit by their forward protocol: `[tag, seconds, {...}]` in MessagePack.
+/// Sends log lines to Fluentd or Fluent Bit by the forward protocol: `[tag, seconds, {...}]` in MessagePack.
 ///
 /// Source: Fluentd's Forward Protocol Specification v1, and MessagePack's specification. The field names are
 /// dockerd's.

@@ -11,7 +11,8 @@ import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.zip.GZIPOutputStream;
 
-/// Sends lines to Graylog and other receivers of GELF 1.1: compressed and split by UDP, uncompressed by TCP.
+/// Sends log lines to Graylog and other receivers of GELF 1.1: compressed and chunked over UDP, uncompressed over
+/// TCP.
 ///
 /// Source: GELF's payload specification. The names of additional fields are dockerd's.
 final class Gelf implements Receiver {

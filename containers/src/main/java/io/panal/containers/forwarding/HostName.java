@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// This host's name, by which receivers distinguish hosts.
+/// Reads this host's name from the kernel, by which log receivers distinguish hosts.
 final class HostName {
     private HostName() {}
 

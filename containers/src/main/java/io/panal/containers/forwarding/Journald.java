@@ -6,7 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/// Sends lines to systemd's journal by its native protocol: a datagram of `NAME=value` lines.
+/// Sends log lines to systemd's journal by the native protocol: a datagram of `NAME=value` lines.
 ///
 /// Source: systemd, `docs/JOURNAL_NATIVE_PROTOCOL.md`. The field names are dockerd's.
 final class Journald implements Receiver {

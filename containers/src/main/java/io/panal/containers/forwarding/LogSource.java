@@ -2,9 +2,9 @@ package io.panal.containers.forwarding;
 
 import java.util.Map;
 
-/// The container that lines come from, as receivers identify it.
+/// The metadata by which log receivers identify the container that wrote a line.
 ///
-/// @param attributes labels and variables that the user has selected
+/// @param attributes the labels and environment variables that the user has selected
 /// @param tag the name under which receivers store the lines
 public record LogSource(
         String id, String name, String image, String imageId, Map<String, String> attributes, String tag) {

@@ -4,17 +4,19 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.time.Instant;
 
-/// Receives a container's lines.
+/// Delivers one container's log lines to the destination of a log driver, such as syslog or Fluentd.
 public interface Receiver extends Closeable {
     /// A line of a container's output.
     ///
-    /// @param isError whether it was written to the error output
-    /// @param text the line without its line end
+    /// @param isError whether the line was written to stderr
+    /// @param text the line without the line terminator
     record Line(boolean isError, Instant time, String text) {}
 
-    /// @throws IOException if the receiver is not reachable; the caller may then send the line again
+    /// Sends one log line to the destination.
+    ///
+    /// @throws IOException if the destination is unreachable; the caller may then retry
     void send(Line line) throws IOException;
 
-    /// This host's port of the TCP connection; 0 without one.
+    /// Returns the local port of the TCP connection to the destination; 0 for other transports.
     int localPort();
 }

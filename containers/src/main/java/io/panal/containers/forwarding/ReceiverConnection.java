@@ -17,20 +17,22 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
 
-/// Sends messages to one address. After a TCP connection has failed, the next message opens a new one. Only one
-/// thread may use it.
+/// Sends encoded log messages to one address. After a TCP connection has failed, the next message reconnects. Not
+/// thread-safe.
 interface ReceiverConnection extends Closeable {
-    /// How long a new connection waits to be refused.
+    /// The time to wait after connecting, to detect a peer that rejects or closes the connection at once.
     Duration REFUSAL_DELAY = Duration.ofMillis(50);
 
-    /// @param protocol tcp, udp or unixgram
-    /// @param host empty if there is a path
+    /// The network address or socket path of a log receiver.
+    ///
+    /// @param protocol the transport: tcp, udp or unixgram
+    /// @param host the host name; empty if there is a path
     record Address(String protocol, String host, int port, String path) {
         private static final List<String> PROTOCOLS = List.of("tcp", "udp", "unixgram");
 
-        /// Reads `tcp://host:port`, `udp://host` or `unixgram:///path`.
+        /// Parses `tcp://host:port`, `udp://host`, or a `unixgram` URI with a socket path.
         ///
-        /// @throws IllegalArgumentException if the text has another form
+        /// @throws IllegalArgumentException if the string has another form
         static Address parse(String text, int defaultPort) {
             URI uri = Receivers.parseUri(text);
             String scheme = uri.getScheme() == null ? "" : uri.getScheme().toLowerCase(Locale.ROOT);
@@ -56,12 +58,17 @@ interface ReceiverConnection extends Closeable {
         }
     }
 
+    /// Sends one encoded log message, and connects first if needed.
+    ///
+    /// @throws IOException if the receiver is unreachable
     void send(byte[] message) throws IOException;
 
+    /// Returns the local port of a TCP connection; 0 for datagram transports.
     default int localPort() {
         return 0;
     }
 
+    /// Creates the TCP, UDP or Unix datagram transport for an address. Nothing connects before the first message.
     static ReceiverConnection create(Address address) throws IOException {
         return switch (address.protocol()) {
             case "tcp" -> new Tcp(address);
@@ -70,13 +77,14 @@ interface ReceiverConnection extends Closeable {
         };
     }
 
-    /// Sends by TCP. Receivers confirm nothing, but one that ends with unread bytes resets the connection; the
-    /// messages of its last second are then sent again.
+    /// Sends log messages over TCP. Receivers acknowledge nothing, but a receiver that exits with unread bytes
+    /// resets the connection; the last second's messages are then resent.
     final class Tcp implements ReceiverConnection {
         private static final int TIMEOUT_MILLIS = 5000;
         private static final Duration RESEND_WINDOW = Duration.ofSeconds(1);
         private static final int RESEND_BYTES_MAX = 256 << 10;
 
+        /// A recently sent message, kept until the expiry for resending after a connection reset.
         private record SentMessage(ByteBuffer message, Deadline expiry) {}
 
         private final Address address;
@@ -114,7 +122,8 @@ interface ReceiverConnection extends Closeable {
             recentBytes += message.length;
         }
 
-        /// The first write after the receiver's end would succeed, and be lost.
+        /// Returns whether the receiver has closed the connection. Without this check, the next write would
+        /// succeed and be lost.
         private boolean isClosedByPeer() throws IOException {
             channel.configureBlocking(false);
             boolean isEnded = channel.read(discardBuffer.clear()) < 0;
@@ -153,7 +162,8 @@ interface ReceiverConnection extends Closeable {
         }
     }
 
-    /// Sends by UDP, which may lose messages. A connected socket at least learns that nobody listens.
+    /// Sends log messages over UDP, which may lose messages. The socket is connected, so that a closed port is at
+    /// least detected.
     final class Udp implements ReceiverConnection {
         private final Address address;
         private DatagramChannel channel = DatagramChannel.open();
@@ -191,7 +201,7 @@ interface ReceiverConnection extends Closeable {
         }
     }
 
-    /// Sends to a socket of this host.
+    /// Sends log messages as datagrams to a Unix socket of this host.
     final class UnixSocket implements ReceiverConnection {
         private final Path path;
         private final UnixDatagrams socket = UnixDatagrams.open();

@@ -12,11 +12,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// Docker's log drivers that forward lines, and their options. Start at [#of].
+/// Validates the options of Docker's forwarding log drivers, and creates a driver's [Receiver]. Start at [#of].
 ///
-/// The names and messages are those of dockerd 28.5, as observed.
+/// The names and messages match dockerd 28.5, as observed.
 public final class Receivers {
-    /// Options of each driver, without those for the tag and the attributes.
+    /// The supported log options by driver, excluding the common options for the tag and the attributes.
     private static final Map<String, List<String>> OPTIONS = Map.of(
             "syslog", List.of("syslog-address", "syslog-facility", "syslog-format"),
             "journald", List.of(),
@@ -25,13 +25,14 @@ public final class Receivers {
 
     private Receivers() {}
 
+    /// Returns whether the log driver is supported for forwarding: syslog, journald, gelf or fluentd.
     public static boolean isKnown(String driver) {
         return OPTIONS.containsKey(driver);
     }
 
-    /// The first error in a driver's options; empty if there is none.
+    /// Returns the message for the first invalid option of a log driver; empty if all options are valid.
     ///
-    /// @param common options that all drivers accept
+    /// @param common the options that all drivers accept
     public static Optional<String> findOptionError(String driver, Map<String, String> options, List<String> common) {
         List<String> supported = OPTIONS.getOrDefault(driver, List.of());
         for (String option : new TreeSet<>(options.keySet())) {
@@ -63,7 +64,10 @@ public final class Receivers {
         return ReceiverConnection.Address.parse(address.contains("://") ? address : "tcp://" + address, 24224);
     }
 
-    /// @param options must be valid
+    /// Creates the receiver that forwards a container's lines with the given log driver.
+    ///
+    /// @param options the driver's options, already validated
+    /// @throws IllegalArgumentException if the driver does not forward lines
     public static Receiver of(String driver, Map<String, String> options, LogSource sender) throws IOException {
         return switch (driver) {
             case "syslog" ->
@@ -76,8 +80,10 @@ public final class Receivers {
         };
     }
 
-    /// The local ports of the TCP connections that have repeated a packet six times, which takes 13 s or more.
-    /// Writing to a host without power succeeds for minutes. Source: Linux, `networking/proc_net_tcp.rst`.
+    /// Returns the local ports of TCP connections that have retransmitted a packet six times, which takes 13 s or
+    /// more.
+    ///
+    /// Writes to a host without power succeed for minutes. Source: Linux, `networking/proc_net_tcp.rst`.
     public static Set<Integer> findStalledPorts() throws IOException {
         Set<Integer> ports = new HashSet<>();
         Path both = Path.of("/proc/net/tcp6");
@@ -91,7 +97,9 @@ public final class Receivers {
         return ports;
     }
 
-    /// Reads an address as [URI] does, but with an error message for users.
+    /// Parses a log receiver's address as a [URI].
+    ///
+    /// @throws IllegalArgumentException if the address is malformed, with a message for the user
     static URI parseUri(String text) {
         try {
             return URI.create(text);

@@ -3,7 +3,7 @@ package io.panal.containers.forwarding;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
-/// Sends lines to syslog, on this host or another.
+/// Sends a container's log lines to a local or remote syslog server.
 final class Syslog implements Receiver {
     private final SyslogFormat format;
     private final ReceiverConnection connection;

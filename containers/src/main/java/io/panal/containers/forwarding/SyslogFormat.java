@@ -7,10 +7,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/// Formats lines for syslog: by RFC 3164, by RFC 5424, or in the form of local programs.
+/// Formats log lines for syslog: by RFC 3164, by RFC 5424, or in the format of local programs.
 ///
-/// @param format empty for local programs, rfc3164, rfc5424 or rfc5424micro
-/// @param facility 0 to 23
+/// @param format the format's name: rfc3164, rfc5424, rfc5424micro, or empty for the local format
+/// @param facility the syslog facility, 0 to 23
 record SyslogFormat(String format, int facility, String host, String tag) {
     private static final List<String> FORMATS = List.of("", "rfc3164", "rfc5424", "rfc5424micro");
     private static final List<String> FACILITIES = List.of(
@@ -50,7 +50,7 @@ record SyslogFormat(String format, int facility, String host, String tag) {
         return Optional.empty();
     }
 
-    /// @return -1 if the name is unknown
+    /// Parses a syslog facility's name or number. Returns -1 if the facility is unknown.
     private static int parseFacility(String name) {
         if (name.matches("local[0-7]")) {
             return FACILITY_LOCAL0 + name.charAt(5) - '0';

@@ -1,5 +1,5 @@
-/// Sends containers' lines to syslog, journald, Graylog (GELF) and Fluentd. Start at [Receivers#of], which creates
-/// the [Receiver] for a log driver.
+/// Forwards containers' log lines to syslog, journald, Graylog (GELF) and Fluentd. Start at [Receivers#of], which
+/// creates the [Receiver] for a log driver.
 ///
 /// **Invariant:** a container never waits for a receiver, and the text of a line is not changed.
 @NullMarked

@@ -20,27 +20,29 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/// The files of a client's archive, by name.
+/// Gives access by name to the files of an image archive that a client has streamed for `docker load`.
 ///
-/// Files that are too large for a document can only be layers. They go into the store while they arrive, so that each
-/// byte is written once. The others wait in one file.
+/// A file too large for a JSON document can only be a layer, and is streamed directly into the store, so each byte
+/// is written once. All smaller files are concatenated in one scratch file.
 record ArchiveFiles(ImageStore store, Path smallFiles, Map<String, Location> places) {
     private static final int LINK_DEPTH_MAX = 8;
 
-    /// Where a file is.
+    /// The location of an archive entry's content.
     ///
-    /// @param start among the small files
-    /// @param link name of the target if this is a link, otherwise empty
-    /// @param stored a large file, as a blob in the store
+    /// @param start the byte offset in the scratch file of small files
+    /// @param link the target's name if the entry is a link; otherwise empty
+    /// @param stored the blob in the store, for a large file
     record Location(long start, long sizeBytes, String link, Optional<ImageLayer> stored) {
         static Location linkTo(String target) {
             return new Location(0, 0, target, Optional.empty());
         }
     }
 
-    /// @param holder keeps the large files in the store until it is closed
-    /// @param smallFiles is created
-    /// @throws IOException if the stream is no archive
+    /// Reads a tar stream, stores the content, and indexes the entries by name.
+    ///
+    /// @param holder the import that keeps the large files in the store until closed
+    /// @param smallFiles the scratch file to create
+    /// @throws IOException if the stream is not a tar archive
     static ArchiveFiles receive(
             InputStream archive, ImageStore store, ImageImport holder, Path smallFiles, ListBudget budget)
             throws IOException {
@@ -80,7 +82,7 @@ record ArchiveFiles(ImageStore store, Path smallFiles, Map<String, Location> pla
                         .substring(1);
     }
 
-    /// Follows links.
+    /// Returns the location of a file in the archive, following up to 8 links; empty if the file is missing.
     Optional<Location> find(String name) {
         Location place = places.get(FileNames.clean(name));
         for (int i = 0; place != null && !place.link().isEmpty() && i < LINK_DEPTH_MAX; i++) {
@@ -89,12 +91,15 @@ record ArchiveFiles(ImageStore store, Path smallFiles, Map<String, Location> pla
         return Optional.ofNullable(place).filter(file -> file.link().isEmpty());
     }
 
+    /// Returns the location of a file that the archive must contain.
+    ///
     /// @throws IOException if the file is missing
     Location require(String name) throws IOException {
         return find(name).orElseThrow(() -> new IOException("invalid archive: does not contain " + name));
     }
 
-    /// The caller must stop at the file's size.
+    /// Opens an archive file's content. The stream may continue into the next file, so the caller must stop at the
+    /// file's size.
     InputStream open(Location place) throws IOException {
         if (place.stored().isPresent()) {
             return store.open(place.stored().get().digest(), 0);
@@ -108,7 +113,9 @@ record ArchiveFiles(ImageStore store, Path smallFiles, Map<String, Location> pla
         }
     }
 
-    /// Reads a whole JSON document.
+    /// Reads a whole JSON document from the archive.
+    ///
+    /// @throws IOException if the file is missing or larger than 4 MiB
     byte[] readDocument(String name) throws IOException {
         Location place = require(name);
         if (place.sizeBytes() > Manifest.LARGEST_BYTES) {

@@ -30,8 +30,8 @@ import java.util.function.Predicate;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
-/// Loads images from an archive into the store. Reads the old and new formats of `docker save` and OCI layouts.
-/// An image keeps its digest if the archive has its original manifest, as those of Docker's containerd store do.
+/// Implements `docker load`: imports images from the old and new formats of `docker save` and from OCI layouts. An
+/// image keeps its digest if the archive has the original manifest, as archives from Docker's containerd store do.
 ///
 /// Source: moby's `image/tarexport/load.go`; opencontainers/image-spec, `image-layout.md`.
 public final class ArchiveLoad {
@@ -47,18 +47,20 @@ public final class ArchiveLoad {
         this.platform = platform;
     }
 
-    /// A loaded image.
+    /// An image that was imported from an archive into the store.
     ///
-    /// @param tags its tags in the archive; may be empty
+    /// @param tags the image's tags in the archive; may be empty
     public record LoadedImage(StoredImage image, List<Reference> tags) {
         public LoadedImage {
             tags = List.copyOf(tags);
         }
     }
 
-    /// @param archive uncompressed; is read to its end
-    /// @param scratch a file that this method creates, and the caller deletes
-    /// @param platform selects one of several images
+    /// Imports all images of a tar archive into the store.
+    ///
+    /// @param archive the uncompressed stream, which is read to the end
+    /// @param scratch a file that this method creates and the caller deletes
+    /// @param platform the platform to select from a multi-platform image
     /// @throws IOException if the archive contains no images, with a message for the user
     public static List<LoadedImage> load(ImageStore store, InputStream archive, Path scratch, Platform platform)
             throws IOException {
@@ -136,7 +138,10 @@ public final class ArchiveLoad {
         }
     }
 
-    /// Several indexes can list one image, and `manifest.json` then has one entry with the tags of all.
+    /// Imports the OCI layout images behind one entry of `manifest.json`, and assigns each tag to the right image.
+    ///
+    /// Several indexes can list the same image, and `manifest.json` then has one entry with the tags of all
+    /// indexes.
     private List<LoadedImage> importOriginals(List<LayoutImage> originals, List<Reference> tags) throws IOException {
         Map<Digest, List<Reference>> tagsByDigest = new HashMap<>();
         for (Reference tag : tags) {
@@ -155,7 +160,9 @@ public final class ArchiveLoad {
         return List.copyOf(all.values());
     }
 
-    /// @param repositories the id of each image's top layer, by name and tag
+    /// Imports the images of a legacy archive, which has chains of parent layers instead of a manifest.
+    ///
+    /// @param repositories the ID of each image's top layer, by name and tag
     private List<LoadedImage> loadLegacyArchive(JsonNode repositories) throws IOException {
         List<LoadedImage> all = new ArrayList<>();
         for (Map.Entry<String, JsonNode> repository : repositories.properties()) {
@@ -188,13 +195,15 @@ public final class ArchiveLoad {
         return tags;
     }
 
-    /// The names to add for an image that gets a new manifest, and so has no digest that anybody could know.
+    /// Returns the store names to add for an image that gets a new manifest, and so cannot be named by a known
+    /// digest.
     private List<String> namesToAdd(byte[] configuration, List<Reference> tags) throws IOException {
         String id = Digest.of(configuration).toString();
         return namesToAdd(tags, Optional.empty(), image -> image.configuration().id().equals(id));
     }
 
-    /// Returns the names to add: the tags that the image does not have yet, or a generated one for a new image.
+    /// Returns the store names to add: the tags that the image still lacks, or a generated name for a new untagged
+    /// image.
     ///
     /// @param digest the only digest that a name may contain, because containers trust the names in the store
     private List<String> namesToAdd(List<Reference> tags, Optional<Digest> digest, Predicate<StoredImage> isSame)
@@ -265,8 +274,8 @@ public final class ArchiveLoad {
         return all;
     }
 
-    /// Stores the image's own documents, so that it keeps its digest. The store checks each blob against its
-    /// digest.
+    /// Imports an image with the original manifest and index, which preserves the digest. The store verifies the
+    /// digest of each blob.
     private LoadedImage importUnchanged(LayoutImage image, List<Reference> tags) throws IOException {
         String root = image.digest().toString();
         String manifest = image.manifest().descriptor().digest().toString();

@@ -28,9 +28,10 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Writes images to an archive that is an OCI layout and that every `docker load` can read.
+/// Implements `docker save`: writes images to an archive that is an OCI layout and that every `docker load` can
+/// read.
 ///
-/// Layers are decompressed, so that their digests are those in the image's configuration.
+/// Gzip layers are decompressed, so that the layer digests equal the diff IDs in the image's configuration.
 ///
 /// Source: moby's `image/tarexport/save.go` as of Docker 25.
 public final class ArchiveSave {
@@ -46,16 +47,16 @@ public final class ArchiveSave {
         this.tar = tar;
     }
 
-    /// An image to write.
+    /// An image to write to an archive.
     ///
-    /// @param tags tags to store with it
+    /// @param tags the tags to record for the image in the archive
     public record TaggedImage(StoredImage image, List<Reference> tags) {
         public TaggedImage {
             tags = List.copyOf(tags);
         }
     }
 
-    /// Writes all images; shared layers only once.
+    /// Writes the images to a tar stream in the format of `docker save`. Shared layers are written only once.
     public static void save(ImageStore store, List<TaggedImage> images, OutputStream out) throws IOException {
         ArchiveSave save = new ArchiveSave(store, new TarWriter(out));
         save.writeDirectory("blobs");
@@ -66,9 +67,10 @@ public final class ArchiveSave {
         save.finish();
     }
 
-    /// As [#save], for an image without an index whose manifest and layers must stay as they are stored.
+    /// Writes an archive like [#save] for one image without an index, but keeps the manifest and the layers
+    /// exactly as stored.
     ///
-    /// @param annotations the annotations of the reference to its manifest
+    /// @param annotations the annotations for the manifest's descriptor
     public static void saveWithStoredLayers(
             ImageStore store, TaggedImage tagged, Map<String, String> annotations, OutputStream out)
             throws IOException {
@@ -84,9 +86,9 @@ public final class ArchiveSave {
         save.finish();
     }
 
-    /// Writes one image as it is stored, so that it keeps its digest when it is loaded.
+    /// Writes one image's stored blobs and an `index.json` to a tar stream, so that loading preserves the digest.
     ///
-    /// @param mediaType the media type of its manifest or index
+    /// @param mediaType the media type of the image's manifest or index
     public static void saveUnchanged(ImageStore store, StoredImage image, String mediaType, OutputStream out)
             throws IOException {
         ArchiveSave save = new ArchiveSave(store, new TarWriter(out));
@@ -140,7 +142,7 @@ public final class ArchiveSave {
         addToIndexes(tagged, new ImageManifest(MediaType.OCI_MANIFEST, digest, manifest.length), layers);
     }
 
-    /// Adds the image to the archive's lists.
+    /// Records an image and its tags for the archive's `index.json`, `repositories` and `manifest.json`.
     private void addToIndexes(TaggedImage tagged, ImageManifest manifest, List<ImageLayer> layers) {
         if (tagged.tags().isEmpty()) {
             fillDescriptor(manifests.addObject(), manifest.mediaType(), manifest.digest(), manifest.sizeBytes());
@@ -185,9 +187,9 @@ public final class ArchiveSave {
         }
     }
 
-    /// Writes a layer, unless it was written before.
+    /// Writes a layer to the archive once, decompressing gzip.
     ///
-    /// @return the layer as written
+    /// @return the layer's digest, media type and size in the archive
     private ImageLayer writeLayer(ImageLayer layer) throws IOException {
         Compression compression = store.compression(layer.digest());
         boolean zipped = compression == Compression.GZIP;
@@ -208,7 +210,8 @@ public final class ArchiveSave {
         return zipped ? new GZIPInputStream(blob, 1 << 16) : blob;
     }
 
-    /// An archive contains a file's size before its content.
+    /// Returns a gzip layer's uncompressed bytes by reading the whole layer, because a tar header needs the size
+    /// before the content.
     private long measureUncompressedSize(ImageLayer layer) throws IOException {
         try (InputStream in = open(layer, true)) {
             return in.transferTo(OutputStream.nullOutputStream());

@@ -11,21 +11,26 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/// Pulls the images of an update while the old task runs, and gives them to the next task without a registry.
+/// Pre-pulls the images of a service update while the old task still runs, so that the next task starts without
+/// contacting a registry.
 public final class EarlyPulls implements ImageSource {
-    /// Long enough for the old task to stop. Later, a tag may mean another image.
+    /// The time for which a pre-pulled image is reused: long enough for the old task to stop. Later, the tag may
+    /// point to another image.
     private static final Duration VALIDITY = Duration.ofMinutes(1);
 
     private final ImageSource source;
     private final Map<TaskImage, PrePulledImage> pulled = new ConcurrentHashMap<>();
 
+    /// The store name of a pre-pulled image, and the time since the pull.
     private record PrePulledImage(String storeName, Stopwatch age) {}
 
+    /// Wraps an image source with a short-lived cache of pre-pulled images.
     public EarlyPulls(ImageSource source) {
         this.source = source;
     }
 
-    /// Reports a result also after a bug, because the update would wait for ever.
+    /// Pre-pulls an update's images, and reports success or failure to the agent. Reports even after an unexpected
+    /// exception, because the update would otherwise wait forever.
     public void pull(AgentEffect.Pull pull, Consumer<AgentEvent> agent) {
         pulled.values().removeIf(old -> old.age().hasReached(VALIDITY));
         source.clearCachedFailures();

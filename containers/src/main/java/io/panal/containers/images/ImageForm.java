@@ -15,9 +15,10 @@ import java.util.TreeMap;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// The form in which an image is published: compression, annotations and media types. None changes its id.
+/// The output format in which an image is published: layer compression, annotations and media types. None of these
+/// changes the image ID.
 ///
-/// @param hasDockerTypes whether its documents have Docker's media types instead of OCI's
+/// @param hasDockerTypes whether the documents use Docker's media types instead of OCI's
 public record ImageForm(LayerCompression packing, List<Annotation> annotations, boolean hasDockerTypes) {
     public static final ImageForm DEFAULT = new ImageForm(LayerCompression.DEFAULT, List.of(), false);
 
@@ -25,7 +26,8 @@ public record ImageForm(LayerCompression packing, List<Annotation> annotations, 
         annotations = List.copyOf(annotations);
     }
 
-    /// What carries an annotation. A descriptor is the reference to a document.
+    /// The part of an image that holds an annotation: a manifest, an index, or the descriptor that refers to
+    /// either.
     public enum AnnotationTarget {
         MANIFEST,
         MANIFEST_DESCRIPTOR,
@@ -33,10 +35,13 @@ public record ImageForm(LayerCompression packing, List<Annotation> annotations, 
         INDEX_DESCRIPTOR
     }
 
-    /// @param platform empty for the images of all platforms
+    /// An OCI annotation to add to a published image.
+    ///
+    /// @param platform the platform whose image is annotated; empty for all platforms
     public record Annotation(AnnotationTarget place, Optional<Platform> platform, String name, String value) {}
 
-    /// The annotations of a place; one for the platform replaces one for all.
+    /// Returns the annotations for one part of an image. A platform's annotation overrides a general annotation of
+    /// the same name.
     public Map<String, String> annotations(AnnotationTarget place, Optional<Platform> platform) {
         Map<String, String> chosen = new TreeMap<>();
         for (Optional<Platform> requested : List.of(Optional.<Platform>empty(), platform)) {
@@ -47,14 +52,15 @@ public record ImageForm(LayerCompression packing, List<Annotation> annotations, 
         return chosen;
     }
 
+    /// Returns whether any annotation targets the given part of the image.
     public boolean annotates(AnnotationTarget place) {
         return annotations.stream().anyMatch(annotation -> annotation.place() == place);
     }
 
-    /// Stores images in this form.
+    /// Converts images to this format, and stores the result under the given name.
     ///
-    /// @param images the images, by platform; the first is the one that runs here
-    /// @param isIndexed whether an index lists them; otherwise there must be only one
+    /// @param images the images by platform, beginning with the image that runs on this host
+    /// @param isIndexed whether to create an index; otherwise there must be only one image
     public StoredImage store(ImageStore store, Map<Platform, StoredImage> images, boolean isIndexed, String name)
             throws IOException {
         try (ImageImport imageImport = store.beginImport()) {
@@ -99,7 +105,7 @@ public record ImageForm(LayerCompression packing, List<Annotation> annotations, 
         }
     }
 
-    /// Adds the annotations of a place to a document or a descriptor.
+    /// Adds the annotations for the given target and platform to the JSON of a manifest, index or descriptor.
     public void annotate(ObjectNode node, AnnotationTarget place, Optional<Platform> platform) {
         annotations(place, platform)
                 .forEach((name, value) -> node.withObjectProperty("annotations").put(name, value));

@@ -3,13 +3,13 @@ package io.panal.containers.images;
 import io.panal.core.agent.TaskImage;
 import java.io.IOException;
 
-/// Provides the images of tasks.
+/// Makes the images of tasks available in this host's store.
 public interface ImageSource {
-    /// Returns the image's name in the store; pulls the image if it is missing.
+    /// Pulls a task's image if missing, and returns the image's name in the store.
     ///
-    /// @throws IOException with the registry's reason, for the user
+    /// @throws IOException if the pull fails, with the registry's reason for the user
     String ensure(TaskImage image) throws IOException, InterruptedException;
 
-    /// The next call asks a registry again, also one that has just refused.
+    /// Clears cached pull failures, so that the next call contacts even a registry that has just refused.
     default void clearCachedFailures() {}
 }

@@ -11,12 +11,13 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// An image in an archive without a manifest: each layer has a directory, with a document that names its parent.
+/// An image in a legacy archive without a manifest: each layer has a directory with a JSON document that names the
+/// parent layer.
 ///
 /// Source: Docker's image specification 1.0, "Combined Image JSON + Filesystem Changeset Format".
 ///
 /// @param paths the paths of the layers in the archive, lowest first
-/// @param top the document of the top layer, which has the image's settings
+/// @param top the document of the top layer, which holds the image's settings
 record LayerChain(List<String> paths, ObjectNode top) {
     static LayerChain read(ArchiveFiles files, String topId) throws IOException {
         ObjectNode top = document(files, topId);
@@ -40,7 +41,7 @@ record LayerChain(List<String> paths, ObjectNode top) {
         throw new IOException("invalid archive: %s/json is no object".formatted(id));
     }
 
-    /// The image's configuration in today's format.
+    /// Converts the top layer's legacy document to an image configuration in the current JSON format.
     byte[] configuration(List<ImageLayer> layers) {
         ObjectNode document = top.deepCopy().retain("created", "author", "architecture", "os", "config");
         document.put("os", top.path("os").asString(Platform.ofHost().os()));

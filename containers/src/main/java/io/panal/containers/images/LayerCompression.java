@@ -19,20 +19,20 @@ import java.util.concurrent.Future;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
 
-/// How an image's layers are compressed when it leaves this host.
+/// The compression of an image's layers for a push or an export.
 ///
-/// @param level empty for the usual one; a level beyond those of the compression means the nearest
-/// @param isForced whether layers that have another compression are converted too
+/// @param level the compression level, clamped to the algorithm's range; empty for the default
+/// @param isForced whether to also recompress layers that use another compression
 public record LayerCompression(Compression compression, Optional<Integer> level, boolean isForced) {
-    /// What registries expect.
+    /// The default compression, gzip, which registries expect.
     public static final LayerCompression DEFAULT = new LayerCompression(Compression.GZIP, Optional.empty(), false);
 
     private static final int BUFFER_BYTES = 1 << 18;
     private static final int DEFAULT_ZSTD_LEVEL = 3;
-    /// Higher levels need hundreds of megabytes, also to unpack.
+    /// Limits the zstd level. Higher levels need hundreds of megabytes of memory, also for decompression.
     private static final int ZSTD_LEVEL_MAX = 19;
 
-    /// Adds the layers that need another compression.
+    /// Converts the image's layers that need another compression, and adds the new blobs to the import.
     ///
     /// @return all layers, lowest first
     List<ImageLayer> convertLayers(ImageStore store, ImageImport imageImport, StoredImage image) throws IOException {
@@ -62,6 +62,7 @@ public record LayerCompression(Compression compression, Optional<Integer> level,
         }
     }
 
+    /// Sets the thread's interrupt flag again, and returns the exception to throw.
     private static InterruptedIOException restoreInterrupt() {
         Thread.currentThread().interrupt();
         return new InterruptedIOException("interrupted while a layer was compressed");
@@ -79,7 +80,7 @@ public record LayerCompression(Compression compression, Optional<Integer> level,
         gzip.finish();
     }
 
-    /// The JDK has no zstd, so the host's program does it.
+    /// Compresses a stream with the host's `zstd` program, because the JDK has no zstd.
     private void zstd(InputStream archive, OutputStream out) throws IOException {
         Process program = startZstd();
         try (var scope = Executors.newVirtualThreadPerTaskExecutor()) {

@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// An image in an archive's OCI layout, with the documents that a registry had for it.
+/// An image in an archive's OCI layout, with the original documents from the registry.
 ///
-/// @param name its full name in the layout, if it has one
-/// @param root what its digest names: the manifest, or the index that lists it
+/// @param name the image's full name in the layout, if any
+/// @param root the document that the image's digest names: the manifest, or the index that lists the manifest
 record LayoutImage(Optional<String> name, Manifest root, Manifest.Image manifest) {
     private static final List<String> IMAGE_CONFIG_MEDIA_TYPES =
             List.of(MediaType.OCI_CONFIG, MediaType.DOCKER_CONFIG, "application/octet-stream", "");
@@ -61,7 +61,7 @@ record LayoutImage(Optional<String> name, Manifest root, Manifest.Image manifest
                 : List.of();
     }
 
-    /// All images that the archive has for a platform.
+    /// Returns all images in the archive's OCI layout that exist for a platform.
     static List<LayoutImage> all(ArchiveFiles files, Platform platform) throws IOException {
         List<LayoutImage> all = new ArrayList<>();
         for (Descriptor entry : entries(files)) {
@@ -70,7 +70,9 @@ record LayoutImage(Optional<String> name, Manifest root, Manifest.Image manifest
         return all;
     }
 
-    /// @return empty if the archive lacks the platform's manifest; Docker saves only the platforms that it has
+    /// Resolves an entry of `index.json` to the image for a platform.
+    ///
+    /// @return empty if the archive lacks the platform's manifest; Docker saves only locally present platforms
     static Optional<LayoutImage> find(ArchiveFiles files, Descriptor entry, Platform platform) throws IOException {
         Optional<Manifest> parent = Optional.empty();
         Optional<Descriptor> next = Optional.of(entry).filter(one -> containsBlob(files, one));
@@ -121,7 +123,8 @@ record LayoutImage(Optional<String> name, Manifest root, Manifest.Image manifest
         return root.descriptor().digest();
     }
 
-    /// Whether an entry of `manifest.json` with these files means this image.
+    /// Returns whether the configuration and layer paths of a `manifest.json` entry are exactly this image's
+    /// blobs.
     boolean consistsOf(String configuration, List<String> layers) {
         return configuration.equals(blobPath(manifest.config().digest()))
                 && layers.equals(manifest.layers().stream()

@@ -30,9 +30,9 @@ import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
-/// Pulls images into this host's store, and pushes them from it.
+/// Pulls images from registries into this host's store, and pushes stored images.
 ///
-/// Names in the store are complete: `docker.io/library/nginx:1.27`, `docker.io/library/nginx@sha256:...`.
+/// Names in the store are fully qualified: `docker.io/library/nginx:1.27`, `docker.io/library/nginx@sha256:...`.
 public final class LocalImages {
     private static final System.Logger LOG = System.getLogger(LocalImages.class.getName());
     private static final String LOADED_IMAGE_ADVICE = "if you have loaded this image, its archive did not contain that digest, as "
@@ -44,7 +44,9 @@ public final class LocalImages {
     private final Pusher pusher;
     private final ReentrantLock pullAsLock = new ReentrantLock();
 
-    /// @param substitutes builds well-known images if no registry answers
+    /// Creates the puller and the pusher for an image store.
+    ///
+    /// @param substitutes the builder of well-known images, used if no registry responds
     public LocalImages(ImageStore store, RegistryClient client, Substitutes substitutes) {
         this.store = store;
         this.sink = new StoreSink(store);
@@ -52,21 +54,25 @@ public final class LocalImages {
         this.pusher = new Pusher(client, new StoreSource(store));
     }
 
+    /// Returns this host's image store in containerd.
     public ImageStore store() {
         return store;
     }
 
-    /// Returns all tags of a name's repository.
+    /// Queries the registry for all tags in the repository of the requested image.
     public List<String> tags(Puller.Order order) throws IOException {
         return puller.tags(order);
     }
 
+    /// Pulls an image for this host's platform on a user's request. The image stays until a user removes the
+    /// image.
     public PulledImage pull(Reference name, RegistryCredentials credentials, Consumer<PullProgress> progress)
             throws IOException {
         return pull(new Puller.Order(name, credentials), progress);
     }
 
-    /// Also pulls images for other platforms.
+    /// Pulls an image for any platform from the registry on a user's request, and exempts the image from automatic
+    /// removal.
     public PulledImage pull(Puller.Order order, Consumer<PullProgress> progress) throws IOException {
         PulledImage pulled = pull(order, puller.registry(order, progress), progress);
         // What a user has asked for stays until a user removes it.
@@ -74,12 +80,12 @@ public final class LocalImages {
         return pulled;
     }
 
-    /// An image's registry and its mirrors. Nothing is requested yet.
+    /// Returns the origin that stands for an image's registry and mirrors, without sending a request.
     public Origin registry(Puller.Order order) {
         return puller.registry(order);
     }
 
-    /// Pulls from any origin, such as other nodes. The image may be removed again once nothing uses it.
+    /// Pulls an image from any origin, such as other nodes. The image may be removed automatically once unused.
     public PulledImage pull(Puller.Order order, Origin origin, Consumer<PullProgress> progress) throws IOException {
         Stopwatch begin = Stopwatch.start();
         Reference name = order.name();
@@ -96,7 +102,8 @@ public final class LocalImages {
         return pulled;
     }
 
-    /// Whether an image here that no registry has delivered could be the one that a digest was meant to name.
+    /// Returns whether an unknown digest reference could mean a local image that came from no registry, as after
+    /// `docker load`.
     private boolean mayBeLoaded(Reference name) throws IOException {
         return name.digest().isPresent()
                 && store.nameOf(name.digest().get().toString()).isEmpty()
@@ -105,7 +112,8 @@ public final class LocalImages {
                                 && image.names().stream().noneMatch(imageName -> imageName.contains("@")));
     }
 
-    /// The descriptor of a stored image for a registry: its manifest, or the index that contains it.
+    /// Returns the OCI descriptor of a stored image's top document: the manifest, or the index that lists the
+    /// manifest.
     public Descriptor descriptor(StoredImage image) throws IOException {
         byte[] document = store.readAll(image.digest());
         String declaredType = Codec.JSON.parse(document).path("mediaType").asString("");
@@ -118,22 +126,23 @@ public final class LocalImages {
         }
     }
 
-    /// Pushes an image to its registry; compresses its layers if necessary.
+    /// Pushes an image to the registry, compressing the layers first if necessary. Returns the descriptor of the
+    /// pushed manifest or index.
     public Descriptor push(
             Reference name, StoredImage image, RegistryCredentials credentials, Consumer<PullProgress> progress)
             throws IOException {
         return pushUnchanged(name, mustPushUnchanged(name, image) ? image : compressForPush(name, image), credentials, progress);
     }
 
-    /// Whether compressing the layers would lose something: annotations, other platforms, or a digest that the
-    /// registry already has. buildx pushes an image once more after the builder has pushed it.
+    /// Returns whether recompressing the image would lose annotations, other platforms, or a digest that the
+    /// registry already has. buildx pushes an image once more after the builder's push.
     private boolean mustPushUnchanged(Reference name, StoredImage image) throws IOException {
         return image.names().contains(name.name() + "@" + image.digest())
                 || Codec.JSON.parse(store.readAll(image.digest())).has("annotations")
                 || store.platformImages(image).size() > 1;
     }
 
-    /// Pushes an image that has the form in which it shall be published.
+    /// Pushes an image exactly as stored, and adds the name with the registry's digest if the digests match.
     public Descriptor pushUnchanged(
             Reference name, StoredImage packed, RegistryCredentials credentials, Consumer<PullProgress> progress)
             throws IOException {
@@ -145,8 +154,10 @@ public final class LocalImages {
         return pushed;
     }
 
-    /// Returns the image in the form that registries expect. It takes over the name, because services are pinned
-    /// to the digest in the registry. The former image stays available by its digest.
+    /// Returns the image with the compressed layers that registries expect.
+    ///
+    /// The name moves to the new image, because services are pinned to the digest in the registry. The previous
+    /// image stays available by digest.
     private StoredImage compressForPush(Reference name, StoredImage image) throws IOException {
         try (ImageImport imageImport = store.beginImport()) {
             List<ImageLayer> packed = LayerCompression.DEFAULT.convertLayers(store, imageImport, image);
@@ -160,9 +171,9 @@ public final class LocalImages {
         }
     }
 
-    /// Joins the images of several platforms under one name. An [ImageForm] compresses their layers.
+    /// Stores an index of several platforms' images under one name. Layer compression is left to an [ImageForm].
     ///
-    /// @param images the first is the one that runs here
+    /// @param images the images, beginning with the image that runs on this host
     public StoredImage createMultiPlatformImage(List<StoredImage> images, String name) throws IOException {
         try (ImageImport imageImport = store.beginImport()) {
             List<StoredImage> members = new ArrayList<>();
@@ -173,7 +184,8 @@ public final class LocalImages {
         }
     }
 
-    /// Pulls the image of a platform under another name, so that its tag stays with the image that runs here.
+    /// Pulls one platform's image under another name, so that the original tag keeps pointing to the image for
+    /// this host.
     public void pullAs(String name, Puller.Order order, Consumer<PullProgress> progress)
             throws IOException, InterruptedException {
         Reference exact;

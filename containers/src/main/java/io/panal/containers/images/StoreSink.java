@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Writes pulled content to containerd's store.
 ///
-/// All present pulls share one lease, which protects blobs that no image refers to yet.
+/// All concurrent pulls share one containerd lease, which protects blobs from garbage collection until an image
+/// refers to the blobs.
 final class StoreSink implements ContentSink {
     private final ImageStore store;
     private @Nullable ImageImport sharedLease;
@@ -32,13 +33,14 @@ final class StoreSink implements ContentSink {
         this.store = store;
     }
 
-    /// Protects everything written until it is closed; hold it during each pull.
+    /// Protects all written blobs from garbage collection until the returned handle is closed. Keep a handle open
+    /// during each pull.
     Hold hold() throws ContainersException {
         ImageImport _ = acquireLease();
         return this::releaseLease;
     }
 
-    /// A pull in progress.
+    /// A running pull's reference to the shared containerd lease.
     interface Hold extends AutoCloseable {
         @Override
         void close() throws ContainersException;
@@ -136,6 +138,7 @@ final class StoreSink implements ContentSink {
         }
     }
 
+    /// Writes one downloaded blob to the store, and holds the shared containerd lease until closed.
     private final class BlobWriter implements Writer {
         private final BlobFile file;
         private final String digest;

@@ -6,7 +6,7 @@ import io.panal.images.transfer.ContentSource;
 import java.io.IOException;
 import java.io.InputStream;
 
-/// Reads content to push from containerd's store.
+/// Reads the blobs of an image push from containerd's store.
 record StoreSource(ImageStore store) implements ContentSource {
     @Override
     public boolean has(Digest digest) throws IOException {

@@ -1,6 +1,6 @@
-/// This host's images: copies them between registries, archives and containerd's store. Start at [LocalImages].
+/// Copies this host's images between registries, archives and containerd's store. Start at [LocalImages].
 ///
-/// **Invariant:** an image gets its name only when it is complete and unpacked.
+/// **Invariant:** an image is named only when complete and unpacked.
 @NullMarked
 package io.panal.containers.images;
 

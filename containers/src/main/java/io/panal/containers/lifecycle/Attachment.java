@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Optional;
 
-/// A client's connection to the streams of a container, for one run of it.
+/// A client's connection to a container's stdin, stdout and stderr for one run, as by `docker attach`.
 public final class Attachment implements AutoCloseable {
     private final TrackedContainer container;
     private final OutputBuffer buffer;
@@ -14,23 +14,24 @@ public final class Attachment implements AutoCloseable {
         this.buffer = container.output.attach();
     }
 
-    /// Sends the container's output to a receiver, from the time of attaching until its process ends, or [#close].
+    /// Streams the container's output since the attachment to a receiver, and blocks until the process exits or
+    /// [#close] is called.
     public void forward(OutputReceiver receiver) throws IOException {
         buffer.forward(receiver);
     }
 
-    /// The container's input, if it runs and its plan has one. Closing the stream closes the input for all
-    /// clients.
+    /// Returns the container's stdin; empty unless the container runs with stdin open. Closing the stream closes
+    /// stdin for all clients.
     public Optional<OutputStream> input() {
         return container.input().map(pipe -> pipe);
     }
 
-    /// Whether the run has ended, so that only the rest of its output is left to send.
+    /// Returns whether the container's run has ended, so that only buffered output is left to send.
     public boolean isOver() {
         return buffer.isEnded();
     }
 
-    /// Detaches. The container continues.
+    /// Detaches the client. The container keeps running.
     @Override
     public void close() {
         container.output.detach(buffer);

@@ -9,20 +9,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Reads what containerd does not report about containers' control groups, and prepares their parent group.
+/// Prepares the containers' parent cgroup, and reads cgroup data that containerd does not report.
 public final class Cgroups {
     private static final Path ROOT = Path.of("/sys/fs/cgroup");
 
-    /// The group for the processes that [#prepareParent] moves.
+    /// The cgroup into which [#prepareParent] moves the processes of the root cgroup.
     private static final String DAEMON_CGROUP = "panal.daemon";
 
     private static final List<String> CONTROLLERS = List.of("cpu", "cpuset", "memory", "pids", "io");
 
     private Cgroups() {}
 
-    /// Enables limits for groups below the root. In version 2, a group that contains processes cannot limit the
-    /// groups below it. The real root can, but in a control group namespace, such as a virtual machine's, the
-    /// daemon's processes must first move to a group of their own.
+    /// Enables the resource controllers for the containers' parent cgroup inside a cgroup namespace.
+    ///
+    /// In cgroup v2, only the real root may both contain processes and limit child cgroups. In a cgroup namespace,
+    /// such as a virtual machine's, the daemon's processes must therefore first move to a separate cgroup.
     ///
     /// Source: the kernel's `cgroup-v2.rst`, "No Internal Process Constraint".
     static void prepareParent(HostFeatures host, String parent) throws IOException {
@@ -40,15 +41,16 @@ public final class Cgroups {
         enableControllers(group);
     }
 
-    /// Which weights for disk access the kernel supports. Few kernels have any.
+    /// The kernel's support for block I/O weights, which few kernels have.
     ///
-    /// @param whole one weight for all disks
-    /// @param byDevice a weight for each disk
+    /// @param whole whether one weight for all disks is supported
+    /// @param byDevice whether a weight for each disk is supported
     public record DiskWeights(boolean whole, boolean byDevice) {}
 
-    /// Looks for the files that runc 1.1 writes weights to. Every group has them, except the root.
+    /// Detects support for block I/O weights from the files that runc 1.1 writes. These files exist in every
+    /// cgroup except the root.
     ///
-    /// @param parent absolute path below the control groups' root
+    /// @param parent the parent cgroup, as an absolute path below the cgroup root
     static DiskWeights diskWeights(HostFeatures host, String parent) throws IOException {
         var hierarchy = host.unified() ? ROOT : ROOT.resolve("blkio");
         if (!Files.isDirectory(hierarchy)) {
@@ -66,8 +68,8 @@ public final class Cgroups {
                         || Files.exists(group.resolve("blkio.bfq.weight_device")));
     }
 
-    /// Removes a group if it is empty; otherwise the kernel refuses. A container that needs the group creates it
-    /// again.
+    /// Removes an empty cgroup from all hierarchies; the kernel refuses to remove a cgroup in use. The next
+    /// container that needs the cgroup creates a new one.
     static void removeEmpty(String group) {
         var name = group.substring(1);
         boolean _ = ROOT.resolve(name).toFile().delete();
@@ -99,10 +101,9 @@ public final class Cgroups {
         }
     }
 
-    /// The kernel's counters of a group's memory, by their names in `memory.stat`; empty if the group does not
-    /// exist.
+    /// Returns the counters in a cgroup's `memory.stat` by name; empty if the cgroup does not exist.
     ///
-    /// @param group absolute path below the root, for both versions
+    /// @param group the cgroup as an absolute path below the root, for v1 and v2
     static Map<String, Long> readMemoryStat(String group) throws IOException {
         var relative = group.substring(1);
         var unified = ROOT.resolve(relative).resolve("memory.stat");

@@ -12,16 +12,16 @@ import java.util.TreeMap;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Writes `config.v2.json` beside a container's log. Log collectors read there which container the log belongs to.
+/// Writes `config.v2.json` beside a container's log, from which log collectors identify the container.
 ///
-/// It contains the few fields of dockerd's file that they read, under the same names. The daemon itself never
-/// reads it.
+/// The file has the few fields of dockerd's file that collectors read, under the same names. The daemon never
+/// reads these fields.
 final class CollectorFile {
     private static final String NAME = "config.v2.json";
 
     private CollectorFile() {}
 
-    /// Replaces the file in one step, so that readers never see a part of it.
+    /// Writes a container's `config.v2.json` atomically, unless the content is unchanged.
     ///
     /// @param directory the container's own directory
     static void write(Path directory, ContainerPlan plan, String image, Instant createdAt) throws IOException {

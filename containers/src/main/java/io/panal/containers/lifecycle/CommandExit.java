@@ -4,23 +4,25 @@ import io.panal.containers.plan.ContainersException;
 
 /// Docker's exit codes for a command that could not be run (Engine 28).
 public final class CommandExit {
-    /// The file exists but cannot be run. Docker also uses this code if an `exec` fails for any other reason.
+    /// The exit code for a command that exists but cannot be executed. Docker also uses this code if an `exec`
+    /// fails for any other reason.
     public static final int CANNOT_RUN = 126;
-    /// The file does not exist.
+    /// The exit code for a command whose executable does not exist.
     public static final int NOT_FOUND = 127;
-    /// The container could not be started for any other reason.
+    /// The exit code for a container that failed to start for a reason other than the command.
     public static final int NOT_STARTED = 128;
 
     private CommandExit() {}
 
-    /// Whether a start failed because the command is missing or cannot be run.
+    /// Returns whether a start failed because the command is missing or not executable.
     public static boolean isCausedByCommand(ContainersException failed) {
         return of(failed, NOT_STARTED) != NOT_STARTED;
     }
 
-    /// runc says why only in words, and this is the one place that reads them.
+    /// Derives Docker's exit code from a failed start. runc reports the cause only as text, and only this method
+    /// parses that text.
     ///
-    /// @param defaultCode the code if the failure has another reason than the command
+    /// @param defaultCode the code for a failure that the command did not cause
     public static int of(ContainersException failure, int defaultCode) {
         String reason = failure.text();
         if (reason.contains("executable file not found") || reason.contains("no such file or directory")) {

@@ -107,8 +107,8 @@ final class ContainerCreator {
         }
     }
 
-    /// Deletes the records of the containers that an earlier daemon was still creating. They may lack their
-    /// writable layer or the files of a volume. [Leftovers#sweep] then deletes their directories.
+    /// Deletes the records of containers whose creation a previous daemon did not finish, and which may lack the
+    /// writable layer or a volume's files. [Leftovers#sweep] then deletes the directories.
     void undoUnfinished() throws IOException {
         for (String id : new Leftovers(settings).unfinishedCreations()) {
             try {
@@ -123,7 +123,8 @@ final class ContainerCreator {
         }
     }
 
-    /// A mount whose server stops answering would hold one of the few carriers of virtual threads.
+    /// Runs work on a platform thread if the plan has mounts, because an unresponsive network mount would block
+    /// one of the few carriers of virtual threads.
     private static <T> T runOffCarrierThread(ContainerPlan plan, NetworkNamespace.NamespaceAction<T> work) throws IOException {
         return plan.mounts().isEmpty() ? work.run() : SingleUseThread.run(work);
     }
@@ -136,7 +137,7 @@ final class ContainerCreator {
                 .filter(HealthPlan::isEnabled);
     }
 
-    /// Creates this daemon's object for a container that exists.
+    /// Creates this daemon's in-memory object for an existing container record.
     TrackedContainer track(ContainerRecords.LoadedRecord found) throws IOException {
         var plan = found.kept().plan();
         var directory = settings.directory(plan.id());

@@ -4,11 +4,12 @@ import io.panal.containers.plan.Container;
 import io.panal.containers.plan.Health;
 import java.time.Instant;
 
-/// Something that happened to a container. [Containers] reports each event once.
+/// A lifecycle event of a container. [Containers] reports each event once.
 public sealed interface ContainerEvent {
+    /// Returns the ID of the container that the event concerns.
     String id();
 
-    /// The container exists. It has no process yet.
+    /// The container was created, and has no process yet.
     record Created(Container container, Instant at) implements ContainerEvent {
         @Override
         public String id() {
@@ -16,14 +17,14 @@ public sealed interface ContainerEvent {
         }
     }
 
-    /// The container's process runs.
+    /// The container's main process has started.
     record Started(String id, int pid, Instant at) implements ContainerEvent {}
 
-    /// The container's process has ended. A later daemon does not report this again, because the state contains
-    /// it.
+    /// The container's main process has exited. A restarted daemon does not repeat this event, because the exit is
+    /// in the stored state.
     record Exited(String id, int code, Instant at, boolean outOfMemory) implements ContainerEvent {}
 
-    /// The container's first process has received a signal.
+    /// A signal was sent to the container's main process.
     record Signalled(String id, int signal, Instant at) implements ContainerEvent {}
 
     /// The container has ended after [Containers#stop]. This event follows [Exited].
@@ -31,7 +32,7 @@ public sealed interface ContainerEvent {
 
     /// The container has been removed.
     ///
-    /// @param container its last state
+    /// @param container the container's last state
     record Removed(Container container, Instant at) implements ContainerEvent {
         @Override
         public String id() {
@@ -42,7 +43,7 @@ public sealed interface ContainerEvent {
     /// The kernel killed a process in the container because memory ran out. The container may still run.
     record OutOfMemory(String id, Instant at) implements ContainerEvent {}
 
-    /// The container's processes are frozen.
+    /// The container was paused: all processes are frozen.
     record Paused(String id, Instant at) implements ContainerEvent {}
 
     /// The health check has changed the container's status.

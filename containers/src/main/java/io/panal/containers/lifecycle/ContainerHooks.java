@@ -13,30 +13,36 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
 
-/// Runs the hooks that run in a task's container: `post_start` and `pre_stop`.
+/// Executes the lifecycle hooks `post_start` and `pre_stop` inside a task's container.
 public final class ContainerHooks {
     private static final System.Logger LOG = System.getLogger(ContainerHooks.class.getName());
-    /// Least time for a task to end by itself after its hooks have used up the grace period.
+    /// The minimum time that a task gets to exit after the `pre_stop` hooks have used up the grace period.
     private static final Duration GRACE_MIN = Duration.ofSeconds(1);
 
     private final Containers containers;
 
+    /// Creates a runner that executes hooks in the given host's containers.
     public ContainerHooks(Containers containers) {
         this.containers = containers;
     }
 
+    /// Returns the lifecycle hooks of a task's container; `Hooks.NONE` for a container that belongs to no task.
     public static Hooks of(Container task) {
         return task.plan().origin().task().map(Owner.OfTask::hooks).orElse(Hooks.NONE);
     }
 
+    /// Creates the exception for a hook command that exited with an error.
+    ///
+    /// @param phase the hook's kind, such as `post_start`
+    /// @param output the command's last output; may be empty
     public static ContainersException hookFailure(String phase, Hook hook, int code, String output) {
         return ContainersException.failure("%s command \"%s\" ended with exit code %d%s"
                 .formatted(phase, String.join(" ", hook.command()), code, output.isEmpty() ? "" : ": " + output));
     }
 
-    /// Runs each `post_start` hook to its end in the task's container, as long as that runs.
+    /// Runs each `post_start` hook to completion in the task's container, as long as the container runs.
     ///
-    /// @throws ContainersException if one fails
+    /// @throws ContainersException if a hook fails
     public void runPostStart(String id) throws IOException, InterruptedException {
         Optional<Container> task = containers.find(id);
         if (task.isPresent()) {
@@ -83,10 +89,10 @@ public final class ContainerHooks {
                 Optional.empty());
     }
 
-    /// Runs all `pre_stop` hooks in the task's container, for at most the grace period. The task is
-    /// stopped even if one fails.
+    /// Runs all `pre_stop` hooks in the task's container, for at most the grace period. A failing hook does not
+    /// prevent the stop.
     ///
-    /// @return what is left of the grace period
+    /// @return the remaining grace period; at least 1 s if hooks ran
     public Duration runPreStop(String id, Duration grace) throws InterruptedException {
         Optional<Container> task = containers.find(id).filter(now -> now.state().isRunning());
         if (task.isEmpty() || of(task.get()).preStop().isEmpty()) {

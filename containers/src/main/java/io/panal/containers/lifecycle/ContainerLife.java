@@ -33,18 +33,20 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Makes all decisions about the life of one container: when it starts, ends, starts again and is removed.
+/// The state machine that decides when one container starts, stops, restarts and is removed.
 ///
-/// It has no IO, clock or thread; [LifeLoop] runs it. `now` is a time of a clock that nobody sets. Where Docker
-/// has a rule, this follows Engine 28; `docs/decisions/container-life.md` lists the invariants and the differences.
+/// Has no IO, clock or thread; [LifeLoop] executes the effects. `now` comes from a monotonic clock. Where Docker
+/// has a rule, this class follows Engine 28; `docs/decisions/container-life.md` lists the invariants and the
+/// differences.
 final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
     private static final Duration KILL_TIMEOUT = Duration.ofSeconds(15);
-    /// A grace period this long counts as none; the longest that a client can send overflow a time.
+    /// The grace period from which a stop never escalates to SIGKILL. The largest values that a client can send
+    /// would overflow an `Instant`.
     private static final Duration INFINITE_GRACE = Duration.ofDays(36_500);
 
     private static final Duration RESTART_DELAY_MIN = Duration.ofMillis(100);
     private static final Duration RESTART_DELAY_MAX = Duration.ofMinutes(1);
-    /// After a run of this length the delays of restarts begin anew.
+    /// The run time after which the restart backoff is reset.
     private static final Duration STABLE_RUN = Duration.ofSeconds(10);
 
     private static final String INTERRUPTED_START_MESSAGE = "the daemon ended while it started the container";
@@ -52,25 +54,28 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
     private static final Outcome UNCHANGED = new Done(false);
 
     private final String id;
-    /// The requests without an answer, by ticket. Between actions these are only waits, and requests that wait for
-    /// the end of the process.
+    /// The requests without a response yet, by ticket. Between actions, only `Wait` requests and requests that
+    /// await the process's exit remain.
     private final Map<Long, LifeRequest> pendingRequests = new LinkedHashMap<>();
 
     private final List<LifeEffect> effects = new ArrayList<>();
 
     private LifeRecord record;
     private LifePolicy policy = LifePolicy.NONE;
+    /// Indicates that the restart policy and automatic removal are in force.
     private boolean isSupervised;
     private boolean isRemoved;
-    /// The delay before the last restart; zero before the first.
+    /// The backoff before the last restart; zero before the first restart.
     private Duration restartDelay = Duration.ZERO;
 
     private Optional<Instant> restartAt = Optional.empty();
     private Optional<Instant> killAt = Optional.empty();
-    /// When the requests that wait for a killed process fail.
+    /// The time at which the requests that await a killed process's exit fail.
     private Optional<Instant> killDeadline = Optional.empty();
 
-    /// @param stored what an earlier daemon has stored, or [LifeRecord#NEW]
+    /// Creates the state machine of a container.
+    ///
+    /// @param stored the state that a previous daemon has stored, or [LifeRecord#NEW]
     ContainerLife(String id, LifeRecord stored) {
         this.id = id;
         this.record = stored;
@@ -138,7 +143,8 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
         }
     }
 
-    /// The answer to a request that the present state refuses or already meets.
+    /// Returns the response to a request that the current state rejects or already satisfies; empty if the request
+    /// needs an action.
     private Optional<Outcome> immediateOutcome(LifeRequest request) {
         if (isRemoved) {
             return Optional.of(outcomeAfterRemoval(request, new Refused(TrackedContainers.missing(id))));
@@ -171,7 +177,9 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
         };
     }
 
-    /// @param defaultOutcome the answer to a request that the removal does not meet
+    /// Returns the response to a request once the container has been removed.
+    ///
+    /// @param defaultOutcome the response for a request that the removal does not satisfy
     private Outcome outcomeAfterRemoval(LifeRequest request, Outcome defaultOutcome) {
         return switch (request) {
             case Wait _ -> exitCode();
@@ -180,7 +188,8 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
         };
     }
 
-    /// Ends the container so that it stays ended: cancels the restart of the policy, and that of an earlier request.
+    /// Stops the container for good: cancels a pending restart, whether by policy or by an earlier request, and
+    /// signals the process.
     private void stop(int signal, Duration grace, Instant at, Instant now) {
         respond(
                 Restart.class::isInstance,
@@ -196,7 +205,8 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
         terminate(signal, grace, now);
     }
 
-    /// Signals the process if there is one. [#proceedAfterExit] follows its end.
+    /// Signals the process, and schedules SIGKILL after the grace period. [#proceedAfterExit] runs after the exit,
+    /// or at once if there is no process.
     private void terminate(int signal, Duration grace, Instant now) {
         restartAt = Optional.empty();
         if (!record.state().isRunning()) {
@@ -224,7 +234,8 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
         }
     }
 
-    /// Refuses the requests that wait for the end of the process.
+    /// Fails all pending requests that await the process's exit, except `Wait` requests, and cancels the kill
+    /// timers.
     private void failStopRequests(IOException reason) {
         killAt = Optional.empty();
         killDeadline = Optional.empty();
@@ -249,6 +260,7 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
         cleanUp(false);
     }
 
+    /// Releases a finished run's resources, stores the next state, and schedules a restart if the policy requires.
     private void leaveRunning(ContainerState next, Instant now) {
         killAt = Optional.empty();
         killDeadline = Optional.empty();
@@ -256,7 +268,10 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
         store(hasPendingRequest(Restart.class) ? record.withState(next) : scheduleRestartIfDesired(record.withState(next), now));
     }
 
-    /// @param kills see [LifeEffect.DeleteTask]
+    /// Disconnects the networks, responds to waiting clients and deletes the containerd task, after a run has
+    /// ended.
+    ///
+    /// @param kills whether the deletion also kills the process, see [LifeEffect.DeleteTask]
     private void cleanUp(boolean kills) {
         // `docker restart` keeps the container's addresses.
         if (!hasPendingRequest(Restart.class)) {
@@ -272,7 +287,8 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
         }
     }
 
-    /// Plans the next restart, if the policy wants one.
+    /// Schedules the next restart with exponential backoff if the restart policy requires, and returns the updated
+    /// record.
     private LifeRecord scheduleRestartIfDesired(LifeRecord ended, Instant now) {
         int count = ended.restarts().count();
         if (!isSupervised || !isRestartDesired(ended)) {
@@ -290,7 +306,8 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
                 && policy.restartsAfter(exited.code(), ended.restarts().count());
     }
 
-    /// Does what the open requests and the policy want of a container without a process.
+    /// Continues once the container has no process: restarts or removes the container as requests and policy
+    /// demand, or completes the requests.
     private void proceedAfterExit() {
         if (hasPendingRequest(Restart.class)) {
             respond(request -> !(request instanceof Wait || request instanceof Restart), DONE);
@@ -302,13 +319,14 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
         }
     }
 
-    /// A user's start. As in Docker, it resets the count and the delay of restarts.
+    /// Starts the container on a user's request. As in Docker, resets the restart count and the backoff.
     private void startManually() {
         restartDelay = Duration.ZERO;
         store(record.withRestarts(RestartCount.NONE));
         effects.add(new LifeEffect.CreateTask(false));
     }
 
+    /// Activates the policy after the daemon's start, and removes or restarts a stopped container accordingly.
     private void startSupervision(LifePolicy currentPolicy, Instant now) {
         policy = currentPolicy;
         isSupervised = true;
@@ -318,7 +336,7 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
         if (policy.autoRemoved()) {
             effects.add(new LifeEffect.DeleteContainer());
         } else if (record.state() instanceof Exited exited) {
-            // The former daemon may have died between the container's end and this step.
+            // The previous daemon may have died between the container's exit and this step.
             effects.add(new LifeEffect.Disconnect());
             if (policy.isAlways() || isRestartDesired(record)) {
                 restartAt = Optional.of(now);
@@ -327,6 +345,7 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
         }
     }
 
+    /// Deactivates the restart policy and automatic removal, and cancels a pending restart.
     private void stopSupervision() {
         isSupervised = false;
         restartAt = Optional.empty();
@@ -391,7 +410,10 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
         }
     }
 
-    /// Unlike Docker, repeats a failed restart: the port may be free and containerd back at the next attempt.
+    /// Records a failed start, releases the resources, and fails the waiting requests.
+    ///
+    /// Unlike Docker, retries a failed restart: at the next attempt the port may be free, or containerd may be
+    /// back.
     private void onStartFailed(IOException reason, Instant now) {
         String message = String.valueOf(reason.getMessage());
         int code = CommandExit.of(ContainersException.failure(message), CommandExit.NOT_STARTED);
@@ -410,7 +432,8 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
         }
     }
 
-    /// A container that has run before remains an ended one, so that a later daemon applies its policy.
+    /// Returns the state after a failed start. A container that has run before stays exited, so that a later
+    /// daemon applies the restart policy.
     private ContainerState stateAfterFailedStart(int code, String message) {
         return record.state() instanceof Exited exited ? exited.withFailedStart(code, message) : new Created(code, message);
     }
@@ -447,7 +470,7 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
             // The file with the state was lost or damaged.
             store(record.withNewProcess(new Running(found.at(), found.pid(), found.paused())));
         } else {
-            // Its start was reported as failed, because containerd ended before it answered.
+            // The start was reported as failed, because containerd exited before responding.
             effects.add(new LifeEffect.DeleteTask(true));
             return;
         }
@@ -463,7 +486,7 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
         }
     }
 
-    /// Cleans up after a start that an earlier daemon did not finish.
+    /// Cleans up a containerd task that a previous daemon created but did not start.
     private void onFoundUnstarted(Instant at, Instant now) {
         if (!(record.state() instanceof Running running)) {
             effects.add(new LifeEffect.DeleteTask(true));
@@ -518,7 +541,8 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
         return request instanceof Start || request instanceof Restart;
     }
 
-    /// `docker kill` waits for the end only after the signal KILL.
+    /// Returns whether a request is complete once the signal is sent. `docker kill` waits for the exit only after
+    /// SIGKILL.
     private static boolean waitsForSignal(LifeRequest request) {
         return request instanceof Kill kill && kill.signal() != Signals.KILL;
     }

@@ -4,9 +4,12 @@ import io.panal.containers.plan.Container;
 
 /// Receives the events of all containers, in order, on one thread.
 ///
-/// It must not wait for a change of a container: changes wait for a listener that is far behind.
+/// A listener must not wait for a container's state change, because state changes block while a listener lags far
+/// behind.
 @FunctionalInterface
 public interface ContainerListener {
-    /// @param container the container as it was right after the event
+    /// Handles a container's lifecycle event.
+    ///
+    /// @param container the container's state right after the event
     void onEvent(ContainerEvent event, Container container);
 }

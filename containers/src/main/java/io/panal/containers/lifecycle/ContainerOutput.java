@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
-/// The output of one container, over all of its runs: writes it to the log and sends it to attached clients.
+/// Writes one container's stdout and stderr to the log file and to the attached clients, across all runs.
 final class ContainerOutput {
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
 
@@ -30,7 +30,7 @@ final class ContainerOutput {
     private final Forwarders forwarders;
     private final LogFile log;
     private final List<OutputBuffer> clientBuffers = new CopyOnWriteArrayList<>();
-    /// Whether the last write to the log failed. Only the pump's thread uses it.
+    /// Indicates that the last write to the log failed. Only the pump's thread accesses this field.
     private boolean isLosingLines;
 
     private final List<Source> sources = new CopyOnWriteArrayList<>();
@@ -44,7 +44,7 @@ final class ContainerOutput {
         this.log = new LogFile(path, this.plan, pump.lines());
     }
 
-    /// Starts reading the pipes, which must exist.
+    /// Opens the log, starts log forwarding, and begins to read the process's output pipes, which must exist.
     void open(ProcessStreams streams) throws IOException {
         log.begin();
         forwarders.begin(plan, log);
@@ -80,7 +80,8 @@ final class ContainerOutput {
         };
     }
 
-    /// Writes to the log. If the disk is full, lines are lost, one warning is logged, and the container continues.
+    /// Appends output to the log file. If the disk is full, lines are lost, one warning is logged, and the
+    /// container keeps running.
     private void appendToLog(LogStream stream, byte[] bytes, int length) {
         try {
             log.append(stream, bytes, length);
@@ -97,8 +98,7 @@ final class ContainerOutput {
         return !sources.isEmpty();
     }
 
-    /// Call this when the process has ended. Reads the rest from the pipes, closes the log and detaches all
-    /// clients.
+    /// Drains the output pipes, closes the log and detaches all clients. Call this after the process has exited.
     void finish() {
         clientBuffers.forEach(OutputBuffer::drain);
         sources.forEach(Source::poll);
@@ -140,14 +140,14 @@ final class ContainerOutput {
         tap.discard();
     }
 
-    /// Closes the log of a container that does not run, and detaches its clients. The log may then be deleted.
+    /// Closes the log of a stopped container, and detaches all clients. The log may then be deleted.
     void close() throws IOException {
         detachAllClients();
         log.close();
         log.stopCompressing();
     }
 
-    /// Forwards what the previous daemon has not sent.
+    /// Sends the log driver the lines that the previous daemon has not forwarded.
     void resumeForwarding() {
         forwarders.resume(plan, log);
     }

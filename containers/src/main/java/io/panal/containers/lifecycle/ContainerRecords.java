@@ -42,12 +42,13 @@ import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
 
-/// Stores containers as containerd's records. Each record contains the container's plan as an extension, so no
+/// Reads and writes containerd's container records. Each record holds the container's plan as an extension, so no
 /// other file is needed.
 final class ContainerRecords {
     private static final System.Logger LOG = System.getLogger(ContainerRecords.class.getName());
 
-    /// Marks Panal's containers; other programs may create containers in the same namespace.
+    /// The name of the record extension that holds the plan and marks Panal's containers. Other programs may
+    /// create containers in the same namespace.
     static final String EXTENSION = "io.panal.container";
 
     static final String SPECIFICATION_TYPE = "types.containerd.io/opencontainers/runtime-spec/1/Spec";
@@ -56,7 +57,8 @@ final class ContainerRecords {
 
     private static final String OPTIONS_TYPE = "containerd.runc.v1.Options";
 
-    /// An [ContainerOrigin] holds records of the Engine API, which only core's codec can read and write.
+    /// The JSON mapper for stored plans. Delegates [ContainerOrigin] to core's codec, the only codec that can
+    /// serialize the Engine API's records.
     static final JsonMapper JSON = JsonMapper.builder()
             .addModule(new SimpleModule()
                     .addSerializer(ContainerOrigin.class, new ValueSerializer<>() {
@@ -73,24 +75,27 @@ final class ContainerRecords {
                     }))
             .build();
 
-    /// Refuses a record that lacks a part.
+    /// Parses a stored plan, and rejects a plan with a missing field.
     private static final ObjectReader STRICT_READER =
             JSON.readerFor(StoredPlan.class).with(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES);
 
-    /// The content of the extension.
+    /// The content of Panal's extension in a containerd record: the container's plan and the image's digest.
     record StoredPlan(ContainerPlan plan, String image) {}
 
-    /// A record that was read from containerd.
+    /// A container's stored plan and creation time, as read from containerd.
     record LoadedRecord(StoredPlan kept, Instant createdAt) {}
 
+    /// The callback for each container record that is loaded from containerd.
     interface RecordConsumer {
+        /// Handles one loaded container record. An exception skips only this container.
         void accept(LoadedRecord found) throws IOException;
     }
 
     private static final int CACHED_PROCESSES_MAX = 256;
     private static final int CACHED_SPECIFICATION_BYTES_MAX = 32 << 10;
 
-    /// A process changes only while its container does not run, and is read only while it does.
+    /// Caches the `process` section of OCI specifications by container ID. The section changes only while the
+    /// container is stopped, and is read only while the container runs.
     private final Map<String, JsonNode> processCache = new ConcurrentHashMap<>();
 
     private final Containerd containerd;
@@ -113,7 +118,7 @@ final class ContainerRecords {
                 .orElseThrow(() -> ContainersException.invalid("unknown or invalid runtime name: " + name));
     }
 
-    /// The runtime's options for a container's task. Only runc's shim has options.
+    /// Returns the runtime options for a container's containerd task. Only runc's shim has options.
     Any runtimeOptions(ContainerPlan plan) throws ContainersException {
         return runtimeOptions(runtime(plan));
     }
@@ -139,7 +144,9 @@ final class ContainerRecords {
                 .build();
     }
 
-    /// @return the creation time, as containerd reports it
+    /// Creates a container's record in containerd, with the plan and the OCI specification.
+    ///
+    /// @return the creation time that containerd reports
     Instant create(StoredPlan storedPlan, byte[] specification) throws ContainersException {
         var runtime = runtime(storedPlan.plan());
         var record = io.panal.containerd.containers.Container.newBuilder()
@@ -157,7 +164,7 @@ final class ContainerRecords {
         return instant(created.getContainer().getCreatedAt());
     }
 
-    /// Labels that protect the images mounted into a container from containerd's garbage collection.
+    /// Returns the labels that protect a container's mounted images from containerd's garbage collection.
     private static Map<String, String> gcReferenceLabels(ContainerPlan plan) {
         var labels = new HashMap<String, String>();
         for (var image : ImageMounts.images(plan)) {
@@ -175,7 +182,7 @@ final class ContainerRecords {
         return runtime.usesRuncShim() ? shim.setOptions(runtimeOptions(runtime)) : shim;
     }
 
-    /// Replaces a container's specification. The next start uses it.
+    /// Replaces a container's OCI runtime specification, with effect from the next start.
     void updateSpecification(String id, byte[] specification) throws ContainersException {
         var record = io.panal.containerd.containers.Container.newBuilder()
                 .setId(id)
@@ -203,12 +210,12 @@ final class ContainerRecords {
         Containerd.callIgnoringMissing(() -> containerd.containers().delete(request));
     }
 
-    /// Hands each of Panal's containers to a receiver, one message for each. A record that cannot be read or that
-    /// the receiver refuses is left as it is, with a line in the log.
+    /// Streams the records of all Panal containers to a callback, one gRPC message each. A record that is
+    /// unreadable, or that the callback rejects, is logged and left untouched.
     ///
-    /// @param expected ids that probably have a record. They are asked for one by one if the list lacks them,
-    ///     because one record above the size of a message ends the list
-    /// @return ids of all records, including those that were set aside
+    /// @param expected the IDs that probably have a record, fetched one by one if unlisted, because one oversized
+    ///     record ends the list
+    /// @return the IDs of all records, including skipped records
     Set<String> readAll(Set<String> expected, RecordConsumer receiver) throws ContainersException {
         var ids = new HashSet<String>();
         var request = ListContainersRequest.getDefaultInstance();
@@ -235,6 +242,8 @@ final class ContainerRecords {
         return ids;
     }
 
+    /// Fetches one container's record, and passes the record to the callback.
+    ///
     /// @return false if there is no record
     private boolean readOne(String id, RecordConsumer receiver) throws ContainersException {
         try {
@@ -268,7 +277,8 @@ final class ContainerRecords {
         }
     }
 
-    /// All containers of an image have its labels, which may be megabytes; the memory holds them once.
+    /// Returns the plan with interned labels. All containers of an image inherit the image's labels, which may
+    /// take megabytes.
     private static StoredPlan withInternedLabels(StoredPlan kept) {
         var labels = new HashMap<String, String>();
         kept.plan().labels().forEach((key, value) -> labels.put(key.intern(), value.intern()));
@@ -287,8 +297,8 @@ final class ContainerRecords {
         return Containerd.call(() -> containerd.containers().get(request)).getContainer();
     }
 
-    /// The first process of a container's specification; callers must not change it. Health checks need it every few
-    /// seconds, so the latest are remembered.
+    /// Returns the `process` section of a container's OCI specification, which callers must not modify. Cached,
+    /// because health checks need the section every few seconds.
     JsonNode mainProcess(String id) throws ContainersException {
         JsonNode process = processCache.get(id);
         if (process == null) {
@@ -304,7 +314,7 @@ final class ContainerRecords {
         return process;
     }
 
-    /// The stored specification of a container.
+    /// Fetches a container's OCI runtime specification from containerd.
     JsonNode specification(String id) throws ContainersException {
         return JsonMapper.shared().readTree(get(id).getSpec().getValue().toByteArray());
     }

@@ -40,12 +40,14 @@ import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
-/// The calls to containerd about a container's task, which holds its first process, and the task's streams.
+/// Creates, starts, signals and deletes containerd tasks, which hold a container's main process, and manages the
+/// tasks' streams.
 final class ContainerTasks {
     private static final System.Logger LOG = System.getLogger(ContainerTasks.class.getName());
     private static final int DELETE_ATTEMPTS = 10;
     private static final Duration DELETE_RETRY_DELAY = Duration.ofMillis(100);
-    /// Twice the 5 s that containerd gives itself to clean up after a shim.
+    /// The time to wait for containerd to remove a previous task's bundle: twice containerd's own 5 s for cleaning
+    /// up after a shim.
     private static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(10);
 
     private final Containerd containerd;
@@ -67,8 +69,8 @@ final class ContainerTasks {
         this.pump = pump;
     }
 
-    /// Creates the writable layer. The container's record must already exist, otherwise containerd collects the
-    /// layer as garbage.
+    /// Creates a container's writable layer, and returns the mounts. The container's record must already exist, or
+    /// containerd collects the layer as garbage.
     List<Mount> prepareLayer(String id, String parent) throws ContainersException {
         var request = PrepareSnapshotRequest.newBuilder()
                 .setSnapshotter(Containerd.SNAPSHOTTER)
@@ -78,7 +80,7 @@ final class ContainerTasks {
         return Containerd.call(() -> containerd.snapshots().prepare(request)).getMountsList();
     }
 
-    /// Removes the writable layer, if it exists.
+    /// Removes a container's writable layer from containerd. Idempotent.
     void removeLayer(String id) throws ContainersException {
         var request = RemoveSnapshotRequest.newBuilder()
                 .setSnapshotter(Containerd.SNAPSHOTTER)
@@ -99,9 +101,9 @@ final class ContainerTasks {
         return container.mounts();
     }
 
-    /// Creates a task whose process waits for [#start].
+    /// Creates a containerd task whose process waits for [#start].
     ///
-    /// @return the process id
+    /// @return the PID of the process
     int create(TrackedContainer container) throws IOException {
         if (container.plan().origin().owner().isConfined()) {
             WritableLayer files = RootFiles.writable(mounts(container).getFirst());
@@ -162,8 +164,8 @@ final class ContainerTasks {
         }
     }
 
-    /// Removes the directory of a former task. containerd 1.7 leaves it if its cleanup runs out of time, as on a
-    /// busy host, and then refuses every further task of the container.
+    /// Removes the stale bundle directory of a previous task. containerd 1.7 leaves the directory when cleanup
+    /// times out, as on a busy host, and then rejects every new task of the container.
     private void removeBundle(TrackedContainer container) throws IOException {
         Path root = containerd.taskRoot(container.id());
         Path bundle = root.resolve("..").normalize();
@@ -179,7 +181,8 @@ final class ContainerTasks {
         LOG.log(Level.INFO, () -> "bundle of a previous task removed id=" + container.id());
     }
 
-    /// The record is stored before the process runs, so that the next daemon knows of every process.
+    /// Starts a created task after checking the fence's lease. Stores the running state first, so that the next
+    /// daemon finds every process.
     void start(TrackedContainer container, LifeRecord running) throws IOException {
         var request = StartRequest.newBuilder().setContainerId(container.id()).build();
         try {
@@ -192,8 +195,8 @@ final class ContainerTasks {
         }
     }
 
-    /// Removes what a failed start has left. containerd may have stopped after the last step, but before its
-    /// answer.
+    /// Kills and deletes the task of a failed start. containerd may have completed the last step and then stopped
+    /// before responding.
     private void cleanUpFailedStart(TrackedContainer container) {
         try {
             delete(container, true);
@@ -229,10 +232,12 @@ final class ContainerTasks {
         return ProcessStreams.in(settings.pipes(container.id()), "", process.terminal(), process.stdin());
     }
 
-    /// Deletes the task, if there is one, and its pipes.
+    /// Deletes a container's task, if any, and the task's pipes.
     ///
-    /// Repeats the request for a while: containerd refuses it while it cleans up after a killed shim or while a
-    /// killed process ends, and does not respond while it restarts.
+    /// Retries for a while, because containerd rejects the request while cleaning up after a killed shim or
+    /// process, and does not respond during a restart.
+    ///
+    /// @param kills whether to send SIGKILL first
     void delete(TrackedContainer container, boolean kills) throws IOException {
         if (kills) {
             Containerd.callIgnoringMissing(() -> containerd.tasks().kill(killRequest(container.id(), Signals.KILL)));
@@ -256,7 +261,8 @@ final class ContainerTasks {
         }
     }
 
-    /// Asks containerd what the task does.
+    /// Queries containerd for the state of a container's task: running, exited or not started. A missing task
+    /// counts as exited.
     LifeEvent.Result inspect(TrackedContainer container) throws ContainersException {
         var request = GetRequest.newBuilder().setContainerId(container.id()).build();
         Process task;
@@ -282,16 +288,18 @@ final class ContainerTasks {
         };
     }
 
-    /// Adds whether memory ran out. containerd's event about that may come after the one about the end.
+    /// Builds a process's exit status, including whether an OOM kill was the cause. containerd's OOM event may
+    /// arrive after the exit event.
     LifeEvent.ProcessExit describeExit(TrackedContainer container, int code, Instant at) {
         boolean hadOomEvent = container.wasOutOfMemory();
         return new LifeEvent.ProcessExit(
                 code, at, (hadOomEvent || code != 0) && wasKilledForMemory(container).orElse(hadOomEvent));
     }
 
-    /// Asks the kernel, because version 1 sends a group's event to all groups in it.
+    /// Returns whether the container's cgroup has counted an OOM kill. Events are unreliable, because cgroup v1
+    /// sends a parent's event to all child cgroups.
     ///
-    /// @return empty if its control group is gone
+    /// @return empty if the cgroup is gone
     Optional<Boolean> wasKilledForMemory(TrackedContainer container) {
         try {
             return Optional.of(new CgroupShares().oomKills(settings.cgroup(container.plan())) > 0);
@@ -300,8 +308,10 @@ final class ContainerTasks {
         }
     }
 
-    /// The shim starts runc for each signal. If it cannot, as on a host without free processes, the daemon sends the
-    /// signal itself: nothing else would free them.
+    /// Sends a signal to a container's main process.
+    ///
+    /// The shim starts runc for each signal. If that fails, as on a host without free PIDs, the daemon signals
+    /// directly, because nothing else would free PIDs.
     ///
     /// @throws ContainersException MISSING if there is no process
     void signal(TrackedContainer container, int signal) throws IOException {
@@ -327,7 +337,8 @@ final class ContainerTasks {
         var _ = Containerd.call(() -> containerd.tasks().pause(request));
     }
 
-    /// After a [PauseGuard] has thawed a container, its shim still calls it paused, and runc refuses to resume it.
+    /// Unpauses a container, and freezes the cgroup again first if needed: after a [PauseGuard] has thawed a
+    /// container, the shim still reports a pause, and runc refuses to resume.
     void resume(TrackedContainer container) throws IOException {
         try {
             resume(container.id());

@@ -28,8 +28,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Loads and links the classes that the first container needs, without creating one. This takes several times as
-/// long as the work itself, so the first container should not wait for it.
+/// Loads and links the classes that the first container needs, without creating a container. Class loading takes
+/// several times as long as the work, and should not delay the first container.
 final class ContainerWarmUp {
     private static final System.Logger LOG = System.getLogger(ContainerWarmUp.class.getName());
     private static final String DUMMY_ID = "0".repeat(64);
@@ -75,7 +75,7 @@ final class ContainerWarmUp {
         LOG.log(Level.DEBUG, () -> "warm-up bytes=%d".formatted(specification.length + kept.length + state.length));
     }
 
-    /// Encodes the requests that start a container, and sends none of them.
+    /// Warms up protobuf by encoding the requests that start a container, without sending anything.
     private static void encodeRequests() {
         int bytes = Stream.of(
                         GetContainerRequest.newBuilder().setId(DUMMY_ID).build().toByteArray(),
@@ -90,7 +90,7 @@ final class ContainerWarmUp {
         LOG.log(Level.DEBUG, () -> "warm-up request_bytes=%d".formatted(bytes));
     }
 
-    /// Sends a line through a pipe.
+    /// Warms up the stream pump by sending one line through a temporary named pipe.
     private void warmUpPipes() throws IOException, InterruptedException {
         var directory = settings.pipes(DUMMY_ID);
         // A daemon may have died during its rehearsal.

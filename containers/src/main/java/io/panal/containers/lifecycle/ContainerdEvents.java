@@ -15,16 +15,19 @@ import java.lang.System.Logger.Level;
 import java.time.Instant;
 import java.util.UUID;
 
-/// Receives containerd's events. At the start and after each interruption, it requests a check of all containers.
+/// Subscribes to containerd's exit and OOM events. Requests a check of all containers at the start and after each
+/// reconnection.
 final class ContainerdEvents implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ContainerdEvents.class.getName());
     private static final String PROBE_TOPIC = "/panal/here";
     private static final long POLL_MILLIS = 20;
 
-    /// Handles the events, on the feed's thread.
+    /// Handles containerd's events, on the subscription's thread.
     interface Listener {
+        /// Handles the exit of a container's main process or of an exec process.
         void onProcessExited(TaskExit exit);
 
+        /// Handles containerd's report that a container has run out of memory.
         void onOutOfMemory(String container, Instant at);
 
         /// Checks the state of all containers, because events may have been lost.
@@ -36,7 +39,7 @@ final class ContainerdEvents implements AutoCloseable {
     private final Thread thread;
     private volatile boolean closing;
 
-    /// Token of the last subscription that has delivered an event.
+    /// The token of the last subscription that has received its own probe event, and so is active.
     private volatile String confirmedToken = "";
 
     ContainerdEvents(Containerd containerd, Listener listener) {

@@ -50,10 +50,10 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 
-/// Creates, starts, stops and removes the containers on this host. Start at [#create] and [#start].
+/// Creates, starts, stops and removes the containers on this host, including containers of a previous daemon.
+/// Start at [#create] and [#start].
 ///
-/// Safe for concurrent use. Each call blocks until it is done, so call it from a virtual thread. It also manages
-/// the containers that an earlier daemon created.
+/// Thread-safe. Each call blocks until done, so use virtual threads.
 public final class Containers implements AutoCloseable {
     private final Containerd containerd;
     private final ContainersSettings settings;
@@ -104,17 +104,16 @@ public final class Containers implements AutoCloseable {
         Thread.ofVirtual().name("containers-rehearsal").start(warmUp::run);
     }
 
-    /// Starts managing the containers of this containerd. This neither stops nor starts any container.
+    /// Starts managing the containers of a containerd, without stopping or starting any container.
     ///
-    /// @param listener receives all events from now on, beginning with the ends of containers that no daemon has
-    ///     seen
+    /// @param listener the receiver of all events from now on, beginning with exits that no daemon has seen
     public static Containers open(Containerd containerd, ContainersSettings settings, ContainerListener listener)
             throws IOException {
         return new Containers(containerd, settings, listener);
     }
 
-    /// From now on, containers are connected, restarted and removed as the supervisor says. This also applies the
-    /// policies to the containers that do not run. Call it once, before the first request of a user.
+    /// Installs the supervisor that connects networks and supplies restart and removal policies, and applies the
+    /// policies to stopped containers. Call this once, before the first user request.
     public void supervise(Supervisor supervisor) {
         lifecycle.useSupervisor(supervisor);
         for (var container : tracked.all()) {
@@ -122,7 +121,7 @@ public final class Containers implements AutoCloseable {
         }
     }
 
-    /// Leaves restarts and automatic removals to the next daemon.
+    /// Suspends all restart policies and automatic removals, which the next daemon then applies.
     public void stopSupervising() {
         tracked.all().forEach(container -> container.life.post(LifeEvent.Unsupervised::new));
     }
@@ -136,69 +135,77 @@ public final class Containers implements AutoCloseable {
         }));
     }
 
-    /// Runs a short task on the listener's thread, after all events so far. Waits while the listener is far behind.
+    /// Queues a short task for the listener's thread, after all events so far. Blocks while the listener lags far
+    /// behind.
     public void runOnListenerThread(Runnable task) {
         eventQueue.add(task);
     }
 
-    /// Durations of actions on containers, including those of tasks.
+    /// Returns the duration metrics of container actions such as create and start, including the containers of
+    /// tasks.
     public ActionTimes actionTimes() {
         return times;
     }
 
-    /// Number of health checks that have run.
+    /// Returns the number of health checks run since the daemon started.
     public long healthCheckCount() {
         return health.probeCount();
     }
 
+    /// Returns the number of failed health checks since the daemon started.
     public long failedHealthCheckCount() {
         return health.failureCount();
     }
 
-    /// For the one thread that checks this host.
+    /// Creates a detector for a hanging containerd or shim, for use by the single thread that checks this host.
     public RuntimeWatch runtimeWatch() {
         return new RuntimeWatch(containerd, tracked);
     }
 
+    /// Returns the enforcer of leases for this host's fenced tasks.
     public TaskFences fences() {
         return fences;
     }
 
+    /// Returns the store that retains the logs of removed tasks.
     public KeptLogs keptLogs() {
         return lifecycle.keptLogs;
     }
 
+    /// Returns the forwarders that send containers' logs to log drivers.
     public Forwarders forwarders() {
         return lifecycle.forwarders;
     }
 
-    /// The name of a group of tasks that share a shim, for a new one in this stack and slot.
+    /// Chooses the name of the shim group, whose tasks share one containerd shim, for a new task in the given
+    /// stack and slot.
     public String sharedShim(String stack, int slot) {
         return containerd.shims().assignGroup(stack, slot);
     }
 
-    /// Where containerd listens; monitoring agents ask it directly.
+    /// Returns the path of containerd's socket, which monitoring agents query directly.
     public Path containerdSocket() {
         return containerd.socket();
     }
 
-    /// Values for what a container's plan leaves open.
+    /// Returns the daemon's defaults for settings that a container's plan omits.
     public ContainerDefaults defaults() {
         return settings.defaults();
     }
 
-    /// The images on this host.
+    /// Returns this host's image store.
     public ImageStore images() {
         return images;
     }
 
-    /// The blobs that a user of this class stores under its own name. They survive restarts.
+    /// Opens a named collection of blobs in containerd, which survives restarts.
     public KeptBlobs openKeptBlobs(String name) throws ContainersException {
         return new KeptBlobs(containerd, name, settings.data());
     }
 
-    /// A name that no other container can take until this is closed.
+    /// The reservation of a container name, which no other container can take until the reservation is closed.
     public interface ReservedName extends AutoCloseable {
+        /// Returns the reserved container name.
         String name();
 
         /// Frees the name, unless the container has been created.
@@ -208,7 +215,7 @@ public final class Containers implements AutoCloseable {
 
     /// Reserves the first free name for a container that is about to be created.
     ///
-    /// @param names an endless sequence
+    /// @param names an endless sequence of candidate names
     public ReservedName reserveName(String id, Iterator<String> names) {
         String name = tracked.claimAny(names, id);
         return new ReservedName() {
@@ -226,7 +233,9 @@ public final class Containers implements AutoCloseable {
         };
     }
 
-    /// Creates a container without starting it. Its image must be in the store.
+    /// Creates a container without starting a process.
+    ///
+    /// @throws ContainersException if the image is not in the store, the name is taken, or the plan is invalid
     public Container create(ContainerPlan plan) throws IOException {
         Stopwatch begin = Stopwatch.start();
         var image = images.find(plan.image())
@@ -245,10 +254,10 @@ public final class Containers implements AutoCloseable {
         }
     }
 
-    /// Starts a container, and returns when its process runs.
+    /// Starts a container, and blocks until the process runs.
     ///
-    /// @return false if it was already running, or waits for a restart
-    /// @throws IOException also that of [Supervisor#connect]
+    /// @return false if the container was already running or waiting for a restart
+    /// @throws IOException also if [Supervisor#connect] fails
     public boolean start(String id) throws IOException {
         Stopwatch begin = Stopwatch.start();
         boolean started = submit(id, new LifeRequest.Start()).await();
@@ -262,20 +271,22 @@ public final class Containers implements AutoCloseable {
         return tracked.require(id).life.submit(request);
     }
 
-    /// Sends a signal to a container, and kills it if it has not ended after the grace period. No restart
-    /// follows. The stop goes on if the caller is interrupted.
+    /// Sends a container the stop signal, then SIGKILL after the grace period. No restart follows. The stop
+    /// continues if the caller is interrupted.
     ///
-    /// @param signal the signal in the form of [Signals#parse]; if empty, that of the container's plan, then that
-    ///     of its image, then `TERM`
-    /// @param grace negative to wait without limit
-    /// @return false if it was neither running nor waiting for a restart
+    /// @param signal the signal in the format of [Signals#parse]; if empty, the plan's signal, then the image's,
+    ///     then `TERM`
+    /// @param grace the time before SIGKILL; negative to wait without limit
+    /// @return false if the container was neither running nor waiting for a restart
     public boolean stop(String id, Optional<String> signal, Duration grace) throws IOException {
         return submit(id, new LifeRequest.Stop(stopSignal(id, signal), grace)).awaitUnlessInterrupted();
     }
 
-    /// Stops a container as [#stop] does, and starts it again. Its end in between does not remove it.
+    /// Stops a container like [#stop], and starts the container again. The exit in between triggers no automatic
+    /// removal.
     ///
-    /// @throws ContainersException CONFLICT if a later request has stopped, killed or removed it before its start
+    /// @throws ContainersException CONFLICT if a later request has stopped, killed or removed the container before
+    ///     the start
     public void restart(String id, Optional<String> signal, Duration grace) throws IOException {
         boolean _ =
                 submit(id, new LifeRequest.Restart(stopSignal(id, signal), grace)).await();
@@ -295,31 +306,32 @@ public final class Containers implements AutoCloseable {
                 .filter(name -> !name.isEmpty());
     }
 
-    /// Stops a container as [#stop] does, because the host shuts down. The next daemon does not regard it as
-    /// stopped by a user, and starts it again if its restart policy says so.
+    /// Stops a container like [#stop], because the host shuts down. This does not count as a user's stop, so the
+    /// next daemon applies the restart policy.
     public void stopForHostShutdown(String id, Duration grace) throws IOException {
         boolean _ = submit(id, new LifeRequest.EndWithHost(stopSignal(id, Optional.empty()), grace))
                 .await();
     }
 
-    /// Sends a signal to the container's first process; after KILL, waits for its end.
+    /// Sends a signal to the container's main process; after SIGKILL, waits for the exit.
     ///
-    /// As in Docker 28, no restart follows the next end, unless the container has a stop signal of its own and this
-    /// is neither that one nor KILL.
+    /// As in Docker 28, no restart follows the next exit, unless the container has a configured stop signal and
+    /// the given signal is neither that signal nor SIGKILL.
     public void kill(String id, int signal) throws IOException {
         boolean stops =
                 signal == Signals.KILL || configuredStopSignal(id).isEmpty() || signal == stopSignal(id, Optional.empty());
         boolean _ = submit(id, new LifeRequest.Kill(signal, stops)).await();
     }
 
-    /// Begins to wait. All requests that follow this call come after it, so the wait misses no end that they cause.
+    /// Registers a wait for a container's exit or removal, without blocking. Later requests queue behind the wait,
+    /// so no exit caused by those requests is missed.
     public Reply watch(String id, WaitCondition condition) throws ContainersException {
         return submit(id, new LifeRequest.Wait(condition));
     }
 
-    /// Waits until the container does not run.
+    /// Blocks until the container is not running.
     ///
-    /// @return its exit code
+    /// @return the container's exit code
     public int await(String id) throws IOException, InterruptedException {
         try (Reply end = watch(id, WaitCondition.NOT_RUNNING)) {
             return end.exitCode();
@@ -331,7 +343,8 @@ public final class Containers implements AutoCloseable {
         boolean _ = submit(id, new LifeRequest.Pause()).await();
     }
 
-    /// Announces a pause that no user has asked for: until the result is closed, [#exec] waits instead of failing.
+    /// Marks the start of an internal pause that no user has requested: until the returned lock is closed, [#exec]
+    /// waits instead of failing.
     ///
     /// @return empty if the container is gone
     public Optional<HeldLock> announceBriefPause(String id) throws InterruptedException {
@@ -341,7 +354,7 @@ public final class Containers implements AutoCloseable {
                 : Optional.of(HeldLock.lockInterruptibly(found.get().briefPause.writeLock()));
     }
 
-    /// Until the result is closed, these containers do not stay frozen without a daemon that works.
+    /// Starts a watchdog that thaws the given containers if the daemon dies or hangs before the result is closed.
     public PauseGuard guardBriefPause(List<String> ids) throws IOException {
         return new PauseGuard(
                 ids.stream()
@@ -352,7 +365,8 @@ public final class Containers implements AutoCloseable {
                 PauseGuard.HEARTBEAT_TIMEOUT);
     }
 
-    /// A container as it is outside such a pause.
+    /// Waits for the end of a pause from [#announceBriefPause], and returns the container's current state; the
+    /// given state if the container is gone.
     public Container awaitBriefPauseEnd(Container container) {
         Optional<TrackedContainer> found = tracked.find(container.id());
         if (found.isEmpty()) {
@@ -363,20 +377,21 @@ public final class Containers implements AutoCloseable {
         }
     }
 
-    /// Continues all processes of a paused container.
+    /// Unpauses all processes of a paused container.
     public void resume(String id) throws IOException {
         boolean _ = submit(id, new LifeRequest.Unpause()).await();
     }
 
-    /// Removes a container with its log and its files, but not its volumes, unless its policy removes it.
+    /// Removes a container with its log and files. Anonymous volumes stay, unless the container is set to
+    /// automatic removal.
     ///
-    /// @param force kills a running container; otherwise removing it, or one that waits for a restart, fails with
+    /// @param force whether to kill a running container; otherwise a running or restarting container causes
     ///     CONFLICT
     public void remove(String id, boolean force) throws IOException {
         remove(id, new LifeRequest.Remove(force, false));
     }
 
-    /// As [#remove], and with its anonymous volumes.
+    /// Removes a container like [#remove], together with the anonymous volumes.
     public void removeWithVolumes(String id, boolean force) throws IOException {
         remove(id, new LifeRequest.Remove(force, true));
     }
@@ -387,12 +402,12 @@ public final class Containers implements AutoCloseable {
         times.recordDuration("delete", begin);
     }
 
-    /// Which weights for disk access the kernel supports.
+    /// Detects which block I/O weights the kernel supports.
     public Cgroups.DiskWeights diskWeights() throws IOException {
         return Cgroups.diskWeights(host, settings.cgroup());
     }
 
-    /// Whether containers get Panal's AppArmor profile by default.
+    /// Returns whether containers get Panal's AppArmor profile by default.
     public boolean hasAppArmor() {
         return host.confines();
     }
@@ -402,12 +417,12 @@ public final class Containers implements AutoCloseable {
         return AppArmor.findConditions(list(), host);
     }
 
-    /// Name of a container's AppArmor profile; empty if it has none.
+    /// Returns the name of a container's AppArmor profile; an empty string without a profile.
     public String appArmorOf(ContainerPlan plan) {
         return RuntimeSpecification.appArmorProfile(plan.host(), host).orElse("");
     }
 
-    /// All containers, oldest first.
+    /// Returns all containers of this host, oldest first.
     public List<Container> list() {
         return tracked.all().stream()
                 .map(TrackedContainer::view)
@@ -415,35 +430,37 @@ public final class Containers implements AutoCloseable {
                 .toList();
     }
 
-    /// @param id the full id
+    /// Returns the container with the given full ID, if any. A prefix or a name does not match.
     public Optional<Container> find(String id) {
         return tracked.find(id).map(TrackedContainer::view);
     }
 
-    /// Runs work while the container neither starts, nor ends, nor changes its plan; waits for a running step
-    /// first.
+    /// Runs work under the container's lifecycle lock, so that no start, exit or plan change overlaps. Waits for a
+    /// step in progress first.
     ///
-    /// @param work may change the plan, but must not wait for another request about the container
+    /// @param work the work, which may change the plan but must not wait for another request about the container
     public <T> T runLocked(String id, NetworkNamespace.NamespaceAction<T> work) throws IOException {
         return tracked.require(id).runLocked(work);
     }
 
+    /// Returns the container with the given name, if any.
+    ///
     /// @param name the name without a leading slash
     public Optional<Container> findByName(String name) {
         return tracked.findByName(name).map(TrackedContainer::view);
     }
 
-    /// Renames a container.
+    /// Renames a container and frees the previous name. Fails if the new name is taken.
     public void rename(String id, String name) throws IOException {
         changes.rename(id, name);
     }
 
-    /// Changes the limits of a container, immediately if it runs.
+    /// Changes a container's resource limits, with immediate effect on a running container.
     public void updateLimits(String id, ContainerLimits limits) throws IOException {
         changes.updateLimits(id, limits);
     }
 
-    /// Replaces the request that is stored with a container.
+    /// Replaces the Engine API request that is stored with a container, and reloads the restart policy.
     public void updateOrigin(String id, ContainerOrigin origin) throws IOException {
         var container = tracked.require(id);
         changes.updateOrigin(id, origin);
@@ -456,23 +473,23 @@ public final class Containers implements AutoCloseable {
         changes.updateHostFiles(id, names);
     }
 
-    /// Reads a container's log. Returns at its end, or with [LogQuery#follow] when the container does not
-    /// run. An interrupt ends it with an exception.
+    /// Streams a container's log to a receiver. Returns at the end of the log or, with [LogQuery#follow], once the
+    /// container is not running. An interrupt causes an exception.
     public void logs(String id, LogQuery query, LogReceiver receiver) throws IOException {
         tracked.require(id).output.read(query, receiver);
     }
 
-    /// The path on this host where an image is mounted for a container while it runs.
+    /// Returns the host path at which an image is mounted for a running container.
     public Path imageMountPath(MountPlan.Image image, String id) {
         return ImageMounts.mountPoint(image, settings.directory(id));
     }
 
-    /// The path of a container's log file.
+    /// Returns the path of a container's JSON log file.
     public Path logPath(String id) {
         return settings.directory(id).resolve(id + "-json.log");
     }
 
-    /// The size of a container's log with its rotated files.
+    /// Returns the size in bytes of a container's log, including the uncompressed rotated files.
     public long logBytes(String id) {
         long bytes = logPath(id).toFile().length();
         for (int age = 1; Files.exists(Path.of(logPath(id) + "." + age)); age++) {
@@ -496,16 +513,16 @@ public final class Containers implements AutoCloseable {
         var _ = Containerd.call(() -> containerd.tasks().resizePty(request));
     }
 
-    /// Checks that a user exists in a container, if the container runs.
+    /// Checks that a user account exists in a running container. Does nothing for a stopped container.
     ///
-    /// @throws ContainersException if it does not exist
+    /// @throws ContainersException if the user does not exist
     public void requireUser(String id, String user) throws IOException {
         if (tracked.require(id).state() instanceof ContainerState.Running running) {
             Accounts.Identity _ = Accounts.readFromProcess(running.pid()).resolve(user, List.of());
         }
     }
 
-    /// Runs another process in a running container.
+    /// Starts an additional process in a running container, as `docker exec` does.
     public Execution exec(String id, ExecPlan plan) throws IOException {
         var container = tracked.require(id);
         try (var _ = HeldLock.lock(container.briefPause.readLock())) {
@@ -526,17 +543,18 @@ public final class Containers implements AutoCloseable {
         return container.startExec(() -> executions.start(id, plan, Optional.of(user)));
     }
 
-    /// Reads or changes a container's files. The container's root directory is the root of the thread that runs
-    /// the work, so no link leads to files of the host.
+    /// Runs work that reads or changes a container's files, including volumes. The working thread's root is the
+    /// container's root, so no symlink leads to host files.
     ///
-    /// @param work runs on its own thread
+    /// @param work the work, which runs on a dedicated thread
     public <T> T accessFiles(String id, NetworkNamespace.NamespaceAction<T> work) throws IOException {
         FileArchive.loadClasses();
         var container = tracked.require(id);
         return volumes.withVolumesMounted(container.view(), () -> files.runInContainer(container, work));
     }
 
-    /// The user that a container's processes run as; empty if neither plan nor image names one, which means root.
+    /// Returns the UID and GID of a container's processes; empty if neither the plan nor the image names a user,
+    /// which means root.
     public Optional<TarEntry.Owner> owner(String id) throws IOException {
         var container = tracked.require(id);
         var name = images.nameOf(container.image);
@@ -557,31 +575,31 @@ public final class Containers implements AutoCloseable {
         return Optional.of(new TarEntry.Owner(identity.uid(), identity.gid()));
     }
 
-    /// As [#accessFiles], but read-only and without volumes.
+    /// Runs work on a container's files like [#accessFiles], but read-only and without volumes.
     public <T> T accessLayerFiles(String id, NetworkNamespace.NamespaceAction<T> work) throws IOException {
         FileArchive.loadClasses();
         return files.runInLayers(tracked.require(id), work);
     }
 
-    /// As [#accessFiles], but only with the files that a container has written over its image. The container must
-    /// not run.
+    /// Runs work like [#accessFiles], but only on the container's writable layer. The container must be stopped.
     public <T> T accessWritableLayer(String id, NetworkNamespace.NamespaceAction<T> work) throws IOException {
         return PrivateRoot.run(files.writable(tracked.require(id).id()).upper(), List.of(), work);
     }
 
-    /// As [#accessFiles], but read-only and for an image; without an image there are no files.
+    /// Runs work like [#accessFiles], but read-only on an image's files. Without an image the root is empty.
     public <T> T accessImageFiles(Optional<StoredImage> image, NetworkNamespace.NamespaceAction<T> work) throws IOException {
         FileArchive.loadClasses();
         return files.runInImage(image.map(Containers::topChainId).orElse(""), work);
     }
 
-    /// The container's changes to its image, as a layer that `imageImport` protects from garbage collection.
+    /// Stores a container's file changes as a new image layer, which the import protects from garbage collection.
     public ImageLayer diffToLayer(String id, ImageImport imageImport) throws IOException {
         var image = images.describe(tracked.require(id).image);
         return files.diffToLayer(id, topChainId(image), imageImport);
     }
 
-    /// As [#diffToLayer], for a container that has ended and will be removed. The layer takes over its files.
+    /// Creates a layer like [#diffToLayer] from an exited container that will be removed. The container's files
+    /// become the layer's unpacked files.
     public ImageLayer takeChanges(String id, ImageImport imageImport) throws IOException {
         var image = images.describe(tracked.require(id).image);
         var layer = files.diffToLayer(id, topChainId(image), imageImport);
@@ -589,7 +607,7 @@ public final class Containers implements AutoCloseable {
         return layer;
     }
 
-    /// The files that a container has changed in its image, ordered by path.
+    /// Returns the files that a container has added, modified or deleted, ordered by path, as for `docker diff`.
     public List<FileChange> changedFiles(String id) throws IOException {
         Stopwatch begin = Stopwatch.start();
         List<FileChange> changes = files.writable(tracked.require(id).id()).changes();
@@ -597,7 +615,7 @@ public final class Containers implements AutoCloseable {
         return changes;
     }
 
-    /// The size of the files that a container has written over its image.
+    /// Returns the size in bytes of a container's writable layer.
     public long writtenBytes(String id) throws IOException {
         return files.writable(tracked.require(id)).sizeBytes();
     }
@@ -607,7 +625,7 @@ public final class Containers implements AutoCloseable {
         return chain.isEmpty() ? "" : chain.getLast();
     }
 
-    /// Process ids of a container's processes, as the host sees them.
+    /// Returns the host PIDs of a running container's processes.
     public List<Integer> pids(String id) throws IOException {
         var request = ListPidsRequest.newBuilder()
                 .setContainerId(tracked.requireRunning(id).id())
@@ -620,17 +638,17 @@ public final class Containers implements AutoCloseable {
         return List.copyOf(pids);
     }
 
-    /// The resources that a container uses now.
+    /// Returns a running container's current CPU, memory, PID and block I/O usage.
     public Statistics statistics(String id) throws IOException {
         return Statistics.of(containerd, id, settings.cgroup(tracked.requireRunning(id).plan()));
     }
 
-    /// Its control group, as an absolute path below the root.
+    /// Returns a container's cgroup, as an absolute path below the cgroup root.
     public String cgroup(Container container) {
         return settings.cgroup(container.plan());
     }
 
-    /// Stops managing the containers. They continue to run.
+    /// Stops managing the containers, which keep running.
     @Override
     public void close() {
         containerdEvents.close();

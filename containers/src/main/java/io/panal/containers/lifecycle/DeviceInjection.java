@@ -11,13 +11,13 @@ import java.util.Optional;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Adds the devices that vendors describe (CDI) to a container's specification. This happens at each start,
-/// because a reboot may change a device's number and its driver's files.
+/// Adds CDI devices to a container's OCI specification at each start, because a reboot may change a device's
+/// number and the driver's files.
 final class DeviceInjection {
-    /// File in the container's directory with the specification before any device was added.
+    /// The file in the container's directory that holds the specification without injected devices.
     private static final String ORIGINAL_SPECIFICATION_FILE = "specification.json";
 
-    /// The rules for access to devices.
+    /// The JSON pointer to the cgroup's device access rules in an OCI specification.
     private static final String DEVICE_RULES_POINTER = "/linux/resources/devices";
 
     private final ContainersSettings settings;
@@ -30,7 +30,10 @@ final class DeviceInjection {
         this.devices = new CdiDevices(settings.defaults().deviceDirectories());
     }
 
-    /// @throws ContainersException if a device is not available; the message names it
+    /// Rebuilds a container's OCI specification with the plan's CDI devices, if any, and keeps the current
+    /// resource limits.
+    ///
+    /// @throws ContainersException if a device is not available; the message names the device
     void inject(ContainerPlan plan) throws IOException {
         var requests = plan.host().isolation().further().flatMap(IsolationPlan.ExtraSettings::vendorDevices);
         if (requests.isEmpty()) {

@@ -8,8 +8,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 
-/// Runs the listener's work on one thread, in order. While the queue is full, those who add to it wait, so a slow
-/// listener slows the containers' changes down and loses none.
+/// Runs the container listener's callbacks on one thread, in order. Producers block while the queue is full, so a
+/// slow listener slows state changes down but loses no event.
 final class EventQueue implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(EventQueue.class.getName());
     static final int CAPACITY = 1024;
@@ -18,7 +18,9 @@ final class EventQueue implements AutoCloseable {
     private final ExecutorService thread = Executors.newSingleThreadExecutor(
             Thread.ofVirtual().name("container-listener").factory());
 
-    /// @param work must not call this method
+    /// Queues work for the listener's thread, and blocks while the queue is full.
+    ///
+    /// @param work the work, which must not call this method
     void add(Runnable work) {
         freeSlots.acquireUninterruptibly();
         try {

@@ -4,14 +4,14 @@ import io.panal.containers.plan.TerminalSize;
 import java.util.List;
 import java.util.Optional;
 
-/// An additional process for a running container.
+/// The settings of an exec process in a running container.
 ///
-/// @param arguments the program comes first
-/// @param environment `NAME=value`; added to the container's variables
-/// @param user `user[:group]`; if empty, the container's
-/// @param directory if empty, the container's
-/// @param privileged whether it has all capabilities of the host's root
-/// @param terminalSize the size that its terminal has from the start
+/// @param arguments the program and its arguments
+/// @param environment the `NAME=value` pairs added to the container's environment
+/// @param user the `user[:group]`; empty for the container's user
+/// @param directory the working directory; empty for the container's directory
+/// @param privileged whether the process has all capabilities of the host's root
+/// @param terminalSize the initial size of the terminal
 public record ExecPlan(
         List<String> arguments,
         List<String> environment,
@@ -26,12 +26,13 @@ public record ExecPlan(
         environment = List.copyOf(environment);
     }
 
-    /// The same process in a terminal of this size.
+    /// Returns a copy with the given initial terminal size.
     public ExecPlan withTerminalSize(TerminalSize size) {
         return new ExecPlan(arguments, environment, user, directory, terminal, stdin, privileged, Optional.of(size));
     }
 
-    /// A process with the container's settings, both outputs and no input.
+    /// Creates the plan for a command with the container's settings, with stdout and stderr but no stdin or
+    /// terminal.
     public static ExecPlan of(String... arguments) {
         return new ExecPlan(
                 List.of(arguments),

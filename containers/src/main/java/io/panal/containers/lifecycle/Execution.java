@@ -26,7 +26,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// An additional process of a running container, with its streams. Only the daemon that started it knows it.
+/// An exec process in a running container, with the process's streams. A restarted daemon does not recover exec
+/// processes.
 public final class Execution {
     private static final int DRAIN_MILLIS = 2000;
 
@@ -55,7 +56,9 @@ public final class Execution {
         return sources;
     }
 
-    /// @param process an OCI process in JSON
+    /// Creates the pipes, and starts the exec process through containerd.
+    ///
+    /// @param process the OCI process specification in JSON
     void start(byte[] process, boolean terminal) throws IOException {
         streams.createPipes();
         var open = new AtomicInteger(streams.error().isEmpty() ? 1 : 2);
@@ -113,17 +116,17 @@ public final class Execution {
         Containerd.callIgnoringMissing(() -> containerd.tasks().closeIO(request));
     }
 
-    /// @return 64 hexadecimal digits
+    /// Returns the exec ID: 64 hexadecimal digits.
     public String id() {
         return id;
     }
 
-    /// The process id, as the host sees it.
+    /// Returns the process's PID on the host.
     public int pid() {
         return pid;
     }
 
-    /// The process's input, if the plan has one. Closing it ends the input of the process.
+    /// Returns the process's stdin, if the plan has requested stdin. Closing the stream sends EOF.
     public Optional<OutputStream> input() {
         return input.map(pipe -> pipe);
     }
@@ -133,24 +136,24 @@ public final class Execution {
         output.forward(receiver);
     }
 
-    /// Waits until the process ends.
+    /// Blocks until the process exits.
     ///
-    /// @return its exit code; if a signal ended it, 128 plus the signal
+    /// @return the exit code; 128 plus the signal number if a signal ended the process
     public int await() throws InterruptedException {
         ended.await();
         return code.orElse(Lifecycle.UNKNOWN_EXIT_CODE);
     }
 
-    /// Waits until the process ends, for a limited time.
+    /// Blocks until the process exits or the timeout expires.
     ///
-    /// @return the exit code, as from [#await]; empty if it still runs after that time
+    /// @return the exit code, as from [#await]; empty if the process still runs
     OptionalInt await(Duration timeout) throws InterruptedException {
         return ended.await(timeout.toMillis(), TimeUnit.MILLISECONDS)
                 ? OptionalInt.of(code.orElse(Lifecycle.UNKNOWN_EXIT_CODE))
                 : OptionalInt.empty();
     }
 
-    /// The exit code; empty while the process runs.
+    /// Returns the exit code; empty while the process runs.
     public OptionalInt exitCode() {
         return code;
     }
@@ -166,7 +169,7 @@ public final class Execution {
         Containerd.callIgnoringMissing(() -> containerd.tasks().resizePty(request));
     }
 
-    /// Sends a signal to the process, unless it has ended.
+    /// Sends a signal to the process. Does nothing after the exit.
     public void kill(int signal) throws ContainersException {
         var request = KillRequest.newBuilder()
                 .setContainerId(container)
@@ -176,7 +179,7 @@ public final class Execution {
         Containerd.callIgnoringMissing(() -> containerd.tasks().kill(request));
     }
 
-    /// Call this when the process has ended. Sends the rest of its output before it removes the process.
+    /// Records the process's exit code, drains the remaining output, and deletes the process in containerd.
     void onExited(int exitCode) throws IOException {
         code = OptionalInt.of(exitCode);
         input.ifPresent(InputPipe::onProcessExited);
@@ -195,7 +198,7 @@ public final class Execution {
         }
     }
 
-    /// Asks containerd for the exit code, if the outputs have ended and no event has told it.
+    /// Queries containerd for the exit code, if the output has ended but no exit event has arrived.
     ///
     /// @return empty if the process still runs, or containerd does not respond
     OptionalInt pollExitCode() {
@@ -216,8 +219,8 @@ public final class Execution {
         }
     }
 
-    /// Waits for containerd's answer to the start. A short process may end before that, and if it were deleted
-    /// then, containerd could not answer the start.
+    /// Waits for containerd's response to the start request. A short process may exit earlier, and deleting the
+    /// process then would prevent the response.
     private void awaitStartResponse() {
         Interrupts.runOrReturn(startResponded::await);
     }

@@ -24,7 +24,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Starts and tracks the additional processes of all containers.
+/// Starts and tracks the exec processes of all containers.
 final class Executions {
     private static final SecureRandom RANDOM = new SecureRandom();
     private static final System.Logger LOG = System.getLogger(Executions.class.getName());
@@ -50,7 +50,9 @@ final class Executions {
         this.host = host;
     }
 
-    /// @param user if empty, that of the container's first process
+    /// Starts an exec process in a running container, and tracks the process until the exit.
+    ///
+    /// @param user the identity to run as; empty for the user of the container's main process
     Execution start(String container, ExecPlan plan, Optional<Accounts.Identity> user) throws IOException {
         var process = buildProcess(records.mainProcess(container), plan, user, host.capabilities());
         var bytes = new byte[32];
@@ -60,7 +62,7 @@ final class Executions {
         Files.createDirectories(directory);
         var streams = ProcessStreams.in(directory, id.substring(0, 16) + "-", plan.terminal(), plan.stdin());
         var execution = new Execution(containerd, pump, container, id, streams);
-        // Added before the process runs, because it may end before the start is answered.
+        // Registered first, because the process may exit before containerd responds to the start.
         running.put(id, execution);
         try {
             execution.start(JsonMapper.shared().writeValueAsBytes(process), plan.terminal());
@@ -73,7 +75,8 @@ final class Executions {
         }
     }
 
-    /// No event tells of a process that ends while containerd restarts, or whose shim is killed.
+    /// Polls until an exec process has exited, because no event arrives for an exit during a containerd restart or
+    /// after the shim is killed.
     private void pollForExit(Execution execution) {
         try {
             while (execution.await(POLL_INTERVAL).isEmpty()) {
@@ -89,8 +92,10 @@ final class Executions {
         }
     }
 
-    /// The first process with the changes that the plan asks for. All else remains, so that no confinement can be
-    /// forgotten. As in Docker, a privileged process gets more capabilities and nothing else.
+    /// Builds an exec's OCI process from the container's main process and the plan's changes.
+    ///
+    /// All other settings are inherited, so that no confinement can be forgotten. As in Docker, a privileged exec
+    /// gets more capabilities and nothing else.
     static ObjectNode buildProcess(JsonNode mainProcess, ExecPlan plan, Optional<Accounts.Identity> user, long hostCapabilities)
             throws ContainersException {
         if (plan.arguments().isEmpty()) {

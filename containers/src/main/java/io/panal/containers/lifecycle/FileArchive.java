@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Writes files to tar archives and unpacks them. The kernel follows links, so call it where the container's root
-/// is the root.
+/// Packs files into tar archives and unpacks archives. The kernel follows symlinks, so call this class only on a
+/// thread whose root is the container's root.
 public final class FileArchive {
     private static final int S_IFIFO = 0010000;
 
@@ -30,9 +30,9 @@ public final class FileArchive {
 
     private FileArchive() {}
 
-    /// Loads the classes that archives need, because the class path is out of reach under a container's root.
+    /// Preloads the classes for archives, because the class path is unreachable under a container's root.
     ///
-    /// It touches no file, so neither the kernel nor a full disk can make it fail.
+    /// Touches no file, so neither the kernel nor a full disk can cause a failure.
     public static synchronized void loadClasses() {
         if (!areClassesLoaded) {
             PrivateRoot.loadClasses(List.of(
@@ -49,9 +49,9 @@ public final class FileArchive {
         }
     }
 
-    /// The archive entry that describes a file.
+    /// Returns the tar header for a file: type, mode, owner, time, size and capabilities.
     ///
-    /// @param name the name of the entry
+    /// @param name the entry's name in the archive
     public static TarEntry entry(Path path, String name) throws IOException {
         try (FileHandle file = FileHandle.of(bytes(path))) {
             return entry(file, FileNames.text(path), name);
@@ -88,14 +88,14 @@ public final class FileArchive {
         };
     }
 
-    /// Writes a file, or a directory with its content. It skips sockets, as Docker does.
+    /// Writes a file or a directory tree to a tar archive. Skips sockets, as Docker does.
     ///
-    /// @param name the name of the entry; if empty, only the content is written
+    /// @param name the top entry's name; if empty, only the directory's content is written
     public static void write(TarWriter tar, Path tree, String name) throws IOException {
         write(tar, tree, name, false);
     }
 
-    /// As [#write], but the further names of a file become hard links: busybox has hundreds.
+    /// Writes a tree like [#write], but stores a file's further names as hard links; busybox has hundreds.
     public static void writeWithHardLinks(TarWriter tar, Path tree, String name) throws IOException {
         write(tar, tree, name, true);
     }
@@ -148,13 +148,17 @@ public final class FileArchive {
         }
     }
 
-    /// The path of an entry, which is always inside the directory.
+    /// Resolves an entry's name against the directory, so that `..` cannot escape.
     private static Path resolveInside(Path directory, String name) throws IOException {
         Path root = Path.of("/");
         return directory.resolve(root.relativize(FileNames.path("/" + name).normalize()));
     }
 
-    /// Unpacks one entry into a directory. It refuses a FIFO, which could block whoever reads the files.
+    /// Unpacks one tar entry into a directory, overwriting an existing file. Rejects a FIFO, which could block a
+    /// reader.
+    ///
+    /// @param replaces whether a directory may replace a file, and a file a directory
+    /// @throws ContainersException INVALID for a forbidden replacement, a device or a FIFO
     public static void unpack(TarEntry entry, InputStream content, Path directory, boolean replaces)
             throws IOException {
         unpack(entry, content, directory, replaces, false);
@@ -208,7 +212,7 @@ public final class FileArchive {
         applyMetadata(entry, target);
     }
 
-    /// Gives a file the owner, mode, capabilities and time of an entry.
+    /// Applies a tar entry's owner, mode, capabilities and modification time to a file.
     static void applyMetadata(TarEntry entry, Path target) throws IOException {
         if (entry.kind() == TarEntry.Kind.HARD_LINK) {
             return;

@@ -1,10 +1,10 @@
 package io.panal.containers.lifecycle;
 
-/// A file that a container has added to its image, changed or deleted.
+/// A file that a container has added, modified or deleted relative to the image, as listed by `docker diff`.
 ///
-/// @param path absolute, in the container
+/// @param path the absolute path in the container
 public record FileChange(String path, Kind kind) {
-    /// How the file was changed.
+    /// The type of a file change: modified, added or deleted.
     public enum Kind {
         MODIFIED(0),
         ADDED(1),
@@ -16,7 +16,7 @@ public record FileChange(String path, Kind kind) {
             this.number = number;
         }
 
-        /// The number in the Engine API.
+        /// Returns the numeric code of this type of change in the Engine API.
         public int number() {
             return number;
         }

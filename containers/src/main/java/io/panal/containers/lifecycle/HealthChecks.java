@@ -22,7 +22,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
-/// Runs the health checks of containers periodically. A container without one needs no thread.
+/// Runs the containers' health checks periodically, with one virtual thread for each container that has a health
+/// check.
 final class HealthChecks implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(HealthChecks.class.getName());
     private static final int OUTPUT_BYTES_MAX = 4096;
@@ -31,11 +32,13 @@ final class HealthChecks implements AutoCloseable {
     private final TrackedContainers tracked;
     private final Executions executions;
     private final Consumer<ContainerEvent> eventSink;
-    /// Number of health checks that have run.
+    /// Counts the health checks that have run.
     private final LongAdder probeCount = new LongAdder();
     private final LongAdder failureCount = new LongAdder();
+    /// The latch that ends each running check loop, by container ID.
     private final Map<String, CountDownLatch> stopSignals = new ConcurrentHashMap<>();
-    /// When each container's next check is due. It outlasts a pause, or frequent pauses would prevent all checks.
+    /// The time of each container's next health check. Survives a pause, because frequent pauses would otherwise
+    /// prevent all checks.
     private final Map<String, Deadline> nextProbeDeadlines = new ConcurrentHashMap<>();
 
     HealthChecks(TrackedContainers tracked, Executions executions, Consumer<ContainerEvent> eventSink) {
@@ -44,7 +47,7 @@ final class HealthChecks implements AutoCloseable {
         this.eventSink = eventSink;
     }
 
-    /// Starts and ends health checks by the events of containers, which arrive in order.
+    /// Starts or stops a container's health checks on a lifecycle event. Events arrive in order.
     void onEvent(ContainerEvent event) {
         switch (event) {
             case ContainerEvent.Started _, ContainerEvent.Resumed _ ->
@@ -81,7 +84,7 @@ final class HealthChecks implements AutoCloseable {
         }
     }
 
-    /// Number of health checks since the daemon started.
+    /// Returns the number of health checks run since the daemon started.
     long probeCount() {
         return probeCount.sum();
     }
@@ -129,15 +132,18 @@ final class HealthChecks implements AutoCloseable {
         }
     }
 
-    /// @param stopSignal counted down when the checks end
+    /// The age and the stop signal of one container's health check loop.
+    ///
+    /// @param stopSignal the latch that is counted down when the checks must end
     private record CheckLoop(Stopwatch age, CountDownLatch stopSignal) {
+        /// Sleeps for the given time. Returns false if the checks were stopped.
         boolean sleepUnlessStopped(Duration time) throws InterruptedException {
             return !stopSignal.await(time.toMillis(), TimeUnit.MILLISECONDS);
         }
     }
 
-    /// Waits for the next regular probe. A starting task gets no clients, so it is probed meanwhile; only a success
-    /// counts.
+    /// Waits for the next regular probe. A starting task gets no traffic, so extra probes run meanwhile, of which
+    /// only a success counts.
     ///
     /// @return false if the checks have ended
     private boolean awaitNextProbe(TrackedContainer container, HealthPlan plan, Deadline nextProbe, CheckLoop loop)
@@ -159,7 +165,8 @@ final class HealthChecks implements AutoCloseable {
         return loop.sleepUnlessStopped(nextProbe.remaining());
     }
 
-    /// A container is frozen before its event says so, so this waits for a pause that is under way.
+    /// Returns whether the container is paused. Waits for a pause in progress, because the freeze precedes the
+    /// pause event.
     private static boolean isPaused(TrackedContainer container) {
         try (var _ = HeldLock.lock(container.lock)) {
             return container.state() instanceof ContainerState.Running running && running.paused();
@@ -170,6 +177,8 @@ final class HealthChecks implements AutoCloseable {
         return container.health().orElse(Health.INITIAL);
     }
 
+    /// Stores a container's health, and publishes an event if the status has changed.
+    ///
     /// @return false if the container's directory no longer exists
     private boolean storeHealth(TrackedContainer container, Health now) {
         var before = health(container).status();
@@ -213,7 +222,7 @@ final class HealthChecks implements AutoCloseable {
         }
     }
 
-    /// The duration in Go's form: `1m30s`, `30s`, `1.5s`, `500ms`.
+    /// Formats a duration as Go does: `1m30s`, `30s`, `1.5s`, `500ms`.
     private static String formatGoDuration(Duration time) {
         if (time.compareTo(Duration.ofSeconds(1)) < 0) {
             return time.toMillis() + "ms";
@@ -225,7 +234,7 @@ final class HealthChecks implements AutoCloseable {
         return (time.toHours() == 0 ? "" : time.toHours() + "h") + minutes + seconds;
     }
 
-    /// The output of a health check, cut at the length that Docker keeps.
+    /// Collects a health check's output, truncated to the length that Docker keeps.
     private static final class ProbeOutput {
         private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         private boolean isTruncated;

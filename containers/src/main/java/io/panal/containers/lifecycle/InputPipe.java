@@ -16,15 +16,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// The input of a process. Writing blocks while the pipe is full, and fails when the process has ended.
+/// Writes to a process's stdin through a named pipe. A write blocks while the pipe is full, and fails after the
+/// process has exited.
 final class InputPipe extends BlockOutput {
     private static final int CHUNK_BYTES = 64 << 10;
     private static final int BULK_PIPE_BYTES = 1 << 20;
     private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(30);
 
-    /// Closes the process's end of the pipe, after the process has read everything.
+    /// The callback that closes the process's end of the pipe, after the process has read all input.
     interface StdinCloser {
+        /// Closes the process's stdin, so that the process reads EOF.
         void close() throws IOException;
     }
 
@@ -89,7 +91,7 @@ final class InputPipe extends BlockOutput {
         }
     }
 
-    /// Call this when the process has ended. Waiting writers then fail.
+    /// Closes the pipe after the process has exited, and makes blocked writers fail.
     void onProcessExited() {
         ended = true;
         writable.release();
@@ -98,7 +100,7 @@ final class InputPipe extends BlockOutput {
         }
     }
 
-    /// Ends the process's input, after it has read what was written.
+    /// Sends EOF to the process, after waiting up to 30 s for the process to read the pending input.
     @Override
     public void close() throws IOException {
         lock.lock();

@@ -13,12 +13,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Deletes the directories that an unfinished creation or removal of a container has left, and no others.
+/// Deletes the directories left by an interrupted creation or removal of a container, and no other directories.
 ///
-/// A missing record proves nothing: the directory may be Docker's, or containerd may have lost its database. So an
-/// empty file `unfinished/ID` in the data root marks the time in which a directory may have no record, and
-/// `unfinished/ID.creating` the time in which a record may have no files. Both are flushed before containerd changes
-/// its record, because the flush of its database does not include any directory.
+/// A missing record proves nothing: the directory may be Docker's, or containerd may have lost its database. So
+/// the empty marker `unfinished/ID` in the data root exists while a directory may have no record, and
+/// `unfinished/ID.creating` while a record may have no files. Markers are fsynced before containerd changes the
+/// record, because containerd's own fsync covers no directory.
 final class Leftovers {
     private static final System.Logger LOG = System.getLogger(Leftovers.class.getName());
 
@@ -32,8 +32,8 @@ final class Leftovers {
         this.markerDirectory = settings.data().resolve("unfinished");
     }
 
-    /// Allows the next daemon to delete a container's directories if it has no record. Never fails, because a
-    /// removal must work on a full disk.
+    /// Writes the marker that lets the next daemon delete a container's directories if the record is missing.
+    /// Never fails, because a removal must work on a full disk.
     void mark(String id) {
         try {
             Files.write(Files.createDirectories(markerDirectory).resolve(id), new byte[0]);
@@ -46,7 +46,8 @@ final class Leftovers {
         }
     }
 
-    /// Tells the next daemon to remove a container, unless [#finishCreation] follows.
+    /// Marks a container as half-created, so that the next daemon removes the container unless [#finishCreation]
+    /// follows.
     void beginCreation(String id) {
         mark(id + CREATING_SUFFIX);
     }
@@ -68,21 +69,22 @@ final class Leftovers {
         finishCreation(id);
     }
 
-    /// Deletes a container's directories, and then its mark.
+    /// Deletes a container's data and pipe directories, and then the markers.
     void delete(String id) throws IOException {
         FileTrees.delete(settings.directory(id));
         FileTrees.delete(settings.pipes(id));
         unmark(id);
     }
 
-    /// The names of the containers' directories in the data root.
+    /// Returns the names of the containers' directories in the data root, which are container IDs.
     Set<String> directories() throws IOException {
         return names(settings.data().resolve("containers"));
     }
 
-    /// Deletes the marked directories without a record, and reports the unmarked ones in one line.
+    /// Deletes the marked container directories that have no record, and logs one warning about unmarked
+    /// directories without a record.
     ///
-    /// @param recorded ids of all records in containerd
+    /// @param recorded the IDs of all records in containerd
     void sweep(Set<String> recorded) throws IOException {
         for (String mark : names(markerDirectory)) {
             String id = mark.replace(CREATING_SUFFIX, "");

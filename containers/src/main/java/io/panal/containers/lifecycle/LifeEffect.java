@@ -2,65 +2,77 @@ package io.panal.containers.lifecycle;
 
 import java.io.IOException;
 
-/// What a [ContainerLife] wants done, in order. Only an [Action] can fail.
+/// A side effect that a container's state machine, [ContainerLife], requests. Effects are executed in order, and
+/// only an [Action] can fail.
 sealed interface LifeEffect {
-    /// Shows the record to readers, and writes it for the next daemon.
+    /// Publishes the container's new state to readers, and persists the state for the next daemon.
     record Store(LifeRecord record) implements LifeEffect {}
 
+    /// Publishes a container event to the listener.
     record Tell(ContainerEvent event) implements LifeEffect {}
 
+    /// Completes the pending request with the given ticket.
     record Respond(long ticket, Outcome outcome) implements LifeEffect {}
 
-    /// Reads the streams of a process that an earlier daemon started.
+    /// Reattaches to the streams of a running process that a previous daemon started.
     record Adopt() implements LifeEffect {}
 
-    /// Reads the rest of an ended process's output, closes its streams and unmounts its volumes.
+    /// Drains an exited process's output, closes the streams and unmounts the volumes.
     record Release() implements LifeEffect {}
 
-    /// Takes the container off its networks.
+    /// Disconnects the container from all networks.
     record Disconnect() implements LifeEffect {}
 
-    /// The last effect of its list. The next event is its [LifeEvent.Result]: [LifeEvent.Succeeded] unless said
-    /// otherwise, or [LifeEvent.Failed].
+    /// An effect with a result, always last in a list of effects. The next event is the [LifeEvent.Result]:
+    /// [LifeEvent.Succeeded] unless documented otherwise, or [LifeEvent.Failed].
     sealed interface Action extends LifeEffect {}
 
-    /// Connects the networks, mounts the volumes and creates the task. Result: [LifeEvent.TaskCreated].
+    /// Connects the networks, mounts the volumes and creates the containerd task. The result is
+    /// [LifeEvent.TaskCreated].
     ///
-    /// @param byPolicy false if a caller waits for the start
+    /// @param byPolicy whether the restart policy causes the start; false if a caller waits
     record CreateTask(boolean byPolicy) implements Action {}
 
-    /// Stores the record, then lets the process run. The process may end before containerd answers.
+    /// Stores the running state, then starts the task's process. The process may exit before containerd responds.
     record StartTask(LifeRecord record) implements Action {}
 
-    /// Fails with MISSING if there is no process.
+    /// Sends a signal to the container's main process. Fails with MISSING if there is no process.
     ///
-    /// @param thaws whether a paused container is resumed afterwards, because frozen processes do not end
+    /// @param thaws whether a paused container is resumed afterwards, because frozen processes cannot exit
     record Signal(int signal, boolean thaws) implements Action {}
 
+    /// Pauses the container by freezing all processes.
     record Freeze() implements Action {}
 
+    /// Resumes the processes of a paused container.
     record Thaw() implements Action {}
 
-    /// Result: [LifeEvent.FoundRunning], [LifeEvent.FoundEnded] or [LifeEvent.FoundUnstarted].
+    /// Queries containerd for the task's state. The result is [LifeEvent.FoundRunning], [LifeEvent.FoundEnded] or
+    /// [LifeEvent.FoundUnstarted].
     record InspectTask() implements Action {}
 
-    /// @param kills whether the task may still have a process
+    /// Deletes the container's containerd task and pipes.
+    ///
+    /// @param kills whether to send SIGKILL first, because the task may still have a process
     record DeleteTask(boolean kills) implements Action {}
 
-    /// Deletes the container's record and files, frees its name, and tells [ContainerEvent.Removed].
+    /// Deletes the container's record and files, frees the name, and publishes [ContainerEvent.Removed].
     record DeleteContainer() implements Action {}
 
     /// Deletes the removed container's anonymous volumes.
     record DeleteVolumes() implements Action {}
 
-    /// The answer to a request.
+    /// The response to a lifecycle request about a container.
     sealed interface Outcome {}
 
-    /// @param changed false if the container was already as the request wants it
+    /// The request has succeeded.
+    ///
+    /// @param changed whether anything changed; false if the container was already in the requested state
     record Done(boolean changed) implements Outcome {}
 
-    /// The answer to a wait.
+    /// The response to a wait request, with the container's exit code.
     record Ended(int code) implements Outcome {}
 
+    /// The request has failed, with the exception to throw to the caller.
     record Refused(IOException reason) implements Outcome {}
 }

@@ -3,39 +3,45 @@ package io.panal.containers.lifecycle;
 import java.io.IOException;
 import java.time.Instant;
 
-/// What a [ContainerLife] hears. Each `at` is a time of the host's clock, which is only shown to users.
+/// An input to a container's state machine, [ContainerLife]. Each `at` is a wall-clock time, for display to users.
 sealed interface LifeEvent {
-    /// @param ticket identifies the request's [LifeEffect.Respond]
+    /// A caller has submitted a lifecycle request.
+    ///
+    /// @param ticket the number that matches the request to its [LifeEffect.Respond]
     record RequestReceived(long ticket, LifeRequest request, Instant at) implements LifeEvent {}
 
-    /// The caller of a [LifeRequest.Wait] has left, and needs no answer.
+    /// The caller of a [LifeRequest.Wait] has cancelled the wait, and needs no response.
     record Withdrawn(long ticket) implements LifeEvent {}
 
-    /// containerd reports the end of a first process. The report may come late, or twice.
+    /// Reports the exit of a container's main process. containerd's report may arrive late, or twice.
     record ProcessEnded(int pid, ProcessExit end) implements LifeEvent {}
 
-    /// The daemon is ready to restart and remove containers. Until now the policy was unknown.
+    /// Supplies a recovered container's policy, once the daemon is ready to restart and remove containers.
     record Supervised(LifePolicy policy) implements LifeEvent {}
 
-    /// The container is new, and the daemon is ready.
+    /// Supplies the policy of a newly created container, which applies at once.
     record Created(LifePolicy policy) implements LifeEvent {}
 
-    /// `docker update` may have changed the policy.
+    /// Replaces the container's restart policy, which `docker update` may have changed.
     record PolicySet(LifePolicy policy) implements LifeEvent {}
 
-    /// The daemon stops; the next one applies the policy.
+    /// Suspends the restart policy and automatic removal, because the daemon stops. The next daemon applies the
+    /// policy.
     record Unsupervised() implements LifeEvent {}
 
-    /// The time of [ContainerLife#wakeAt] has come.
+    /// The timer requested by [ContainerLife#wakeAt] has expired.
     record Due() implements LifeEvent {}
 
-    /// How a process has ended.
+    /// The exit code and exit time of a container's main process.
+    ///
+    /// @param outOfMemory whether the kernel's OOM killer was the cause
+    /// @param isUnseen whether the exit was not observed, so that the code is a placeholder
     record ProcessExit(int code, Instant at, boolean outOfMemory, boolean isUnseen) {
         ProcessExit(int code, Instant at, boolean outOfMemory) {
             this(code, at, outOfMemory, false);
         }
 
-        /// Nobody has seen the process end, so the code is not its own.
+        /// Returns a copy marked as an exit that was not observed, whose code is a placeholder.
         ProcessExit asUnobserved() {
             return new ProcessExit(code, at, outOfMemory, true);
         }
@@ -44,17 +50,21 @@ sealed interface LifeEvent {
     /// The result of a [LifeEffect.Action].
     sealed interface Result extends LifeEvent {}
 
+    /// The requested action on the container has succeeded.
     record Succeeded(LifeEffect.Action action, Instant at) implements Result {}
 
+    /// The requested action on the container has failed with the given exception.
     record Failed(LifeEffect.Action action, IOException reason) implements Result {}
 
+    /// The containerd task was created, and the process with this PID waits for the start.
     record TaskCreated(int pid, Instant at) implements Result {}
 
+    /// An inspection has found the containerd task running or paused.
     record FoundRunning(int pid, boolean paused, Instant at) implements Result {}
 
-    /// The task has ended, or there is none.
+    /// An inspection has found the containerd task exited or missing.
     record FoundEnded(ProcessExit end) implements Result {}
 
-    /// The task was created, but nobody has started it.
+    /// An inspection has found the containerd task created but never started.
     record FoundUnstarted(Instant at) implements Result {}
 }

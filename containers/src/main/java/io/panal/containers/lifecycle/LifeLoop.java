@@ -15,10 +15,10 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/// Runs the [ContainerLife] of one container. It is the only writer of the container's state.
+/// The event loop that runs one container's [ContainerLife], and the only writer of the container's state.
 ///
-/// Its virtual thread exists only while there is an event or a time to wait for. The mailbox needs no limit of
-/// its own: each request has a caller that waits, each process ends once, and checks are not queued twice.
+/// The virtual thread exists only while an event or a timer is pending. The mailbox needs no limit: each request
+/// has a waiting caller, each process exits once, and checks are not queued twice.
 final class LifeLoop {
     private static final Stopwatch MONOTONIC_CLOCK = Stopwatch.start();
 
@@ -39,12 +39,14 @@ final class LifeLoop {
         this.lifecycle = lifecycle;
     }
 
-    /// Queues a request. It is carried out even if nobody waits for the reply.
+    /// Queues a lifecycle request, which is executed even if nobody waits for the reply.
     Reply submit(LifeRequest request) {
         return submit(request, () -> {});
     }
 
-    /// @param onDequeued runs when the request's turn comes
+    /// Queues a lifecycle request, or rejects the request if the loop is closed.
+    ///
+    /// @param onDequeued the callback that runs when the loop begins to process the request
     private synchronized Reply submit(LifeRequest request, Runnable onDequeued) {
         long ticket = ++lastTicket;
         var reply = new Reply(container.id(), () -> withdraw(ticket));
@@ -60,7 +62,8 @@ final class LifeLoop {
         return reply;
     }
 
-    /// Queues a [LifeRequest.Check], unless one waits already.
+    /// Queues a comparison of the container's state with containerd ([LifeRequest.Check]), unless a check is
+    /// already queued.
     synchronized Reply check() {
         if (queuedCheck.isEmpty()) {
             queuedCheck = Optional.of(submit(new LifeRequest.Check(), this::clearQueuedCheck));
@@ -78,9 +81,10 @@ final class LifeLoop {
         }
     }
 
-    /// Queues an event. Never blocks.
+    /// Queues an event for the container's state machine. Never blocks.
     ///
-    /// @param event called on the loop's thread when its turn comes, so it sees the container as it is then
+    /// @param event the event's supplier, called on the loop's thread when dequeued, so that the event reflects
+    ///     the state at that time
     synchronized void post(Supplier<LifeEvent> event) {
         if (isClosed) {
             return;
@@ -106,7 +110,9 @@ final class LifeLoop {
         }
     }
 
-    /// @return empty if the thread must end
+    /// Waits for the next queued event or timer.
+    ///
+    /// @return empty if the loop is idle or closed, and the thread must end
     private synchronized Optional<Supplier<LifeEvent>> awaitNextEvent() throws InterruptedException {
         while (!isClosed) {
             Optional<Duration> left = life.wakeAt().map(time -> Duration.between(now(), time));
@@ -125,7 +131,7 @@ final class LifeLoop {
         return Optional.empty();
     }
 
-    /// Handles an event and the results of all actions that follow from it.
+    /// Handles one event under the container's lock, and executes all resulting effects and actions.
     private void step(Supplier<LifeEvent> first) {
         try (var _ = HeldLock.lock(container.lock)) {
             Optional<? extends LifeEvent> event = Optional.of(first.get());
@@ -151,12 +157,12 @@ final class LifeLoop {
         return Instant.EPOCH.plus(MONOTONIC_CLOCK.elapsed());
     }
 
-    /// While the daemon runs, only a bug closes it.
+    /// Returns whether the loop has stopped accepting requests. While the daemon runs, only a bug closes the loop.
     synchronized boolean isClosed() {
         return isClosed;
     }
 
-    /// Refuses all open and later requests. The container stays as it is.
+    /// Rejects all pending and future requests, and leaves the container unchanged.
     synchronized void close() {
         isClosed = true;
         mailbox.clear();

@@ -2,16 +2,16 @@ package io.panal.containers.lifecycle;
 
 import io.panal.core.host.RestartPolicy;
 
-/// What follows the end of a container's process.
+/// The restart policy and automatic removal that apply when a container's process exits.
 ///
-/// @param autoRemoved whether the container is removed then, as with `docker run --rm`
+/// @param autoRemoved whether the container is removed on exit, as with `docker run --rm`
 public record LifePolicy(RestartPolicy restart, boolean autoRemoved) {
-    /// The container stays as it has ended.
+    /// The policy that neither restarts nor removes an exited container.
     public static final LifePolicy NONE = new LifePolicy(new RestartPolicy("no", 0), false);
 
-    /// Whether a container that ended by itself starts again.
+    /// Returns whether the policy restarts a container that exited on its own with the given code.
     ///
-    /// @param count number of restarts so far
+    /// @param count the number of restarts so far
     boolean restartsAfter(int code, int count) {
         int most = restart.maximumRetryCount();
         return switch (restart.name()) {
@@ -21,7 +21,8 @@ public record LifePolicy(RestartPolicy restart, boolean autoRemoved) {
         };
     }
 
-    /// Whether a new daemon starts the container even if a user has stopped it.
+    /// Returns whether the restart policy is `always`, under which a new daemon starts even a container that a
+    /// user has stopped.
     boolean isAlways() {
         return restart.name().equals("always");
     }

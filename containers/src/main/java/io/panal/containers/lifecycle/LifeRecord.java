@@ -4,10 +4,11 @@ import io.panal.containers.plan.ContainerState;
 import io.panal.containers.plan.RestartCount;
 import java.util.Objects;
 
-/// The part of a [ContainerLife] that readers see and that the next daemon finds in the file `state.json`.
+/// The persistent state of a container's [ContainerLife], visible to readers and stored in `state.json` for the
+/// next daemon.
 ///
-/// @param stopAsked whether a user has asked the present process to end
-/// @param ranBefore whether the container had a process before the present one
+/// @param stopAsked whether a user has requested that the current process stop
+/// @param ranBefore whether the container had a process before the current process
 record LifeRecord(ContainerState state, RestartCount restarts, boolean stopAsked, boolean ranBefore) {
     static final LifeRecord NEW = new LifeRecord(new ContainerState.Created(0, ""), RestartCount.NONE, false, false);
 
@@ -21,12 +22,13 @@ record LifeRecord(ContainerState state, RestartCount restarts, boolean stopAsked
         return new LifeRecord(next, restarts, stopAsked, ranBefore);
     }
 
-    /// The record of a new process.
+    /// Returns the record for a newly started process, without a stop request or a pending restart.
     LifeRecord withNewProcess(ContainerState.Running running) {
         return new LifeRecord(running, withoutPendingRestart().restarts, false, state instanceof ContainerState.Exited);
     }
 
-    /// After this, only a user or the policy `always` of a new daemon starts the container.
+    /// Returns a copy marked as stopped by a user. Only a user, or a new daemon under the policy `always`, then
+    /// starts the container.
     LifeRecord withStopRequested() {
         return switch (state) {
             case ContainerState.Created _ -> this;

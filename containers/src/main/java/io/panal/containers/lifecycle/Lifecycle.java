@@ -18,13 +18,15 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 
-/// Carries out the effects of all [ContainerLife]s, each on its container's thread. It decides nothing.
+/// Executes the effects that each container's [ContainerLife] requests, on that container's thread. Makes no
+/// decisions.
 final class Lifecycle {
     private static final System.Logger LOG = System.getLogger(Lifecycle.class.getName());
-    /// A new daemon may find thousands of containers that their policies start.
+    /// Limits the concurrent starts by restart policy, because a new daemon may find thousands of containers to
+    /// start.
     private static final int CONCURRENT_RESTARTS_MAX = 64;
 
-    /// The exit code of a process if no daemon saw its end, as in Docker.
+    /// The exit code reported for a process whose exit no daemon observed, as in Docker.
     static final int UNKNOWN_EXIT_CODE = 255;
 
     final Forwarders forwarders = new Forwarders();
@@ -67,7 +69,9 @@ final class Lifecycle {
         return supervisor.policy(container.view());
     }
 
-    /// @return the result, if the effect is an action
+    /// Executes one lifecycle effect for a container, and logs a failure instead of throwing.
+    ///
+    /// @return the success or failure of an action; empty for other effects
     Optional<LifeEvent.Result> perform(TrackedContainer container, LifeEffect effect) {
         try {
             switch (effect) {
@@ -105,7 +109,7 @@ final class Lifecycle {
                 : Optional.empty();
     }
 
-    /// Whether a caller learns of the effect's failure, or the failure means nothing.
+    /// Returns whether the effect's failure reaches a caller or is harmless, and so needs no warning in the log.
     private static boolean isFailureReportedOrHarmless(LifeEffect effect) {
         return effect.equals(new LifeEffect.CreateTask(false))
                 || effect instanceof LifeEffect.StartTask
@@ -144,7 +148,9 @@ final class Lifecycle {
         }
     }
 
-    /// @return the process id
+    /// Prepares a container's networks, files, mounts and devices, and creates the containerd task.
+    ///
+    /// @return the PID of the waiting process
     private int createTask(TrackedContainer container) throws IOException {
         supervisor.connect(container.view());
         // These files follow from the plan and are not flushed, so a power failure may have emptied them.
@@ -173,7 +179,7 @@ final class Lifecycle {
 
     private void mountVolumes(TrackedContainer container) throws IOException {
         if (!container.plan().mounts().isEmpty()) {
-            // A mount whose server does not answer would block one of the few carriers of virtual threads.
+            // An unresponsive network mount would block one of the few carriers of virtual threads.
             boolean _ = SingleUseThread.run(() -> {
                 volumes.acquireAll(container.plan());
                 return true;
@@ -181,6 +187,7 @@ final class Lifecycle {
         }
     }
 
+    /// Reopens the streams and retains the volumes of a container that a previous daemon started.
     private void adopt(TrackedContainer container) throws IOException {
         if (!container.output.isOpen()) {
             tasks.openStreams(container);
@@ -189,7 +196,8 @@ final class Lifecycle {
         }
     }
 
-    /// The order is such that a crash between any two steps leaves only what the next daemon sweeps away.
+    /// Deletes a container's record, layer, files and cgroup. The order ensures that the next daemon can clean up
+    /// after a crash between any two steps.
     private void delete(TrackedContainer container) throws IOException {
         String id = container.id();
         supervisor.disconnect(container.view());
@@ -203,7 +211,7 @@ final class Lifecycle {
         tasks.removeLayer(id);
         volumes.unmountContainerDirectory(container.plan());
         leftovers.delete(id);
-        // The runtime removes the control group with the task, but not if it was killed while it created the
+        // The runtime removes the cgroup with the task, unless the runtime was killed while creating the
         // container.
         Cgroups.removeEmpty(settings.cgroup(container.plan()));
         tracked.remove(container);

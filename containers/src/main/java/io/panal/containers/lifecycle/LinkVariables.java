@@ -17,13 +17,13 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Adds the variables that describe linked containers (`--link`) to a container's specification. This happens at
-/// each start, because the others' addresses change.
+/// Adds the environment variables of legacy links (`--link`) to a container's specification at each start, because
+/// the linked containers' addresses change.
 final class LinkVariables {
-    /// File in the container's directory with its environment before any variable was added.
+    /// The file in the container's directory that holds the environment without link variables.
     private static final String ORIGINAL_ENVIRONMENT_FILE = "environment.json";
 
-    /// Variables that every container has.
+    /// The environment variables that every container has, and that a link does not pass on.
     private static final Set<String> STANDARD_VARIABLES = Set.of("HOME", "HOSTNAME", "PATH");
 
     private final ContainersSettings settings;
@@ -34,7 +34,8 @@ final class LinkVariables {
         this.records = records;
     }
 
-    /// The container's own variables win over those of its links.
+    /// Rewrites a container's environment with the current link variables. The container's own variables take
+    /// precedence.
     void inject(String id, List<Supervisor.Link> links) throws IOException {
         Path path = settings.directory(id).resolve(ORIGINAL_ENVIRONMENT_FILE);
         if (links.isEmpty() && !Files.exists(path)) {
@@ -57,7 +58,7 @@ final class LinkVariables {
         records.updateSpecification(id, JsonMapper.shared().writeValueAsBytes(specification));
     }
 
-    /// A container's environment without the variables of its links.
+    /// Returns a container's environment without the link variables.
     private List<String> originalEnvironment(String id) throws IOException {
         var kept = new DurableFile(settings.directory(id).resolve(ORIGINAL_ENVIRONMENT_FILE)).load();
         JsonNode list = kept.isPresent()
@@ -66,7 +67,9 @@ final class LinkVariables {
         return list.valueStream().map(pair -> pair.asString("")).toList();
     }
 
-    /// @param environment the environment of the other container
+    /// Returns the `ALIAS_PORT`, `ALIAS_NAME` and `ALIAS_ENV_*` variables for one link.
+    ///
+    /// @param environment the environment of the linked container
     private static List<String> variablesFor(Supervisor.Link link, List<String> environment) {
         String alias = link.name().substring(link.name().lastIndexOf('/') + 1);
         String prefix = alias.toUpperCase(Locale.ROOT).replace('-', '_');

@@ -12,24 +12,25 @@ import java.util.Queue;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// A buffer between the pump's thread, which must not wait, and one client, which may be slow. It loses no byte:
-/// when it is full, the pump stops reading.
+/// Buffers a process's output between the stream pump's thread, which must not block, and one possibly slow
+/// client. A full buffer pauses the pump instead of dropping bytes.
 final class OutputBuffer {
     private static final int CAPACITY_BYTES = 1 << 20;
 
-    /// More than the pipes of an ended process hold: each of its two has at most 1 MiB (`fs.pipe-max-size`).
-    /// A child that keeps writing must not fill the memory.
+    /// The buffer's capacity after the process has exited. Exceeds the two pipes of at most 1 MiB each
+    /// (`fs.pipe-max-size`), but keeps a child that continues writing from exhausting the memory.
     private static final int DRAIN_CAPACITY_BYTES = 4 * CAPACITY_BYTES;
-    /// A full [MemoryAccount] shrinks the buffer to this size.
+    /// The capacity that the buffer keeps even when the [MemoryAccount] is full.
     private static final int GUARANTEED_BYTES = 32 << 10;
-    /// After the process has ended, there is also room for the content of two pipes of the default size.
+    /// The guaranteed capacity after the process has exited, which also fits two pipes of the default size.
     private static final int GUARANTEED_DRAINED_BYTES = 320 << 10;
-    /// The objects around a piece, which may have a single byte.
+    /// The heap overhead counted for each buffered chunk, which may hold a single byte.
     private static final int CHUNK_OVERHEAD_BYTES = 40;
 
     private static final String TRUNCATION_NOTICE =
             "\npanal: the end of the output may be missing, because the daemon had no memory for it: read faster, or run fewer commands at once\n";
 
+    /// A buffered block of bytes from stdout or stderr.
     private static final class Chunk {
         final LogStream stream;
         final byte[] bytes;
@@ -53,12 +54,16 @@ final class OutputBuffer {
     private boolean ended;
     private boolean mayBeCutOff;
 
-    /// @param onSpaceAvailable called when a full buffer has room again
+    /// Creates an empty output buffer.
+    ///
+    /// @param onSpaceAvailable the callback that runs when a full buffer has space again
     OutputBuffer(Runnable onSpaceAvailable) {
         this.onSpaceAvailable = onSpaceAvailable;
     }
 
-    /// @return false if the buffer is full; the caller must then wait for `drained`
+    /// Appends a copy of the bytes without blocking.
+    ///
+    /// @return false if the buffer is now full; the caller must then wait for the space callback
     boolean offer(LogStream stream, byte[] bytes, int length) {
         try (var _ = HeldLock.lock(lock)) {
             if (ended) {
@@ -67,7 +72,7 @@ final class OutputBuffer {
             chunks.add(new Chunk(stream, Arrays.copyOf(bytes, length)));
             waitingBytes += length + CHUNK_OVERHEAD_BYTES;
             resumeBelowBytes = Math.min(waitingBytes, CAPACITY_BYTES) / 2;
-            // It stays full until `drained` is called: the other stream may be paused.
+            // The buffer stays full until the space callback runs, because the other stream may be paused.
             full |= !claimRoom();
             memory.resize(waitingBytes);
             changed.signalAll();
@@ -75,9 +80,9 @@ final class OutputBuffer {
         }
     }
 
-    /// Returns whether the buffer may take another piece.
+    /// Returns whether the capacity and the daemon's memory account allow another chunk.
     ///
-    /// A running process only has to wait, so its output leaves most of the account to other work.
+    /// A running process can simply wait, so such output leaves most of the account to other work.
     private boolean claimRoom() {
         if (waitingBytes >= capacityBytes) {
             return false;
@@ -92,8 +97,8 @@ final class OutputBuffer {
         return waitingBytes < GUARANTEED_BYTES || account.usedBytes() < account.capacityBytes() / 4;
     }
 
-    /// Call this when the process has ended. The buffer then accepts the rest from the pipes, even if the client
-    /// does not read.
+    /// Raises the capacity, so that the buffer accepts the rest of the pipes even if the client does not read.
+    /// Call this after the process has exited.
     void drain() {
         try (var _ = HeldLock.lock(lock)) {
             capacityBytes = DRAIN_CAPACITY_BYTES;
@@ -102,7 +107,7 @@ final class OutputBuffer {
         onSpaceAvailable.run();
     }
 
-    /// Ends the output.
+    /// Marks the end of the output, and appends a notice if a lack of memory may have truncated the output.
     void end() {
         try (var _ = HeldLock.lock(lock)) {
             if (mayBeCutOff && !ended) {
@@ -119,7 +124,7 @@ final class OutputBuffer {
         }
     }
 
-    /// Sends all output to a receiver, until its end or until the thread is interrupted.
+    /// Sends all output to a receiver, and blocks until the output ends or the thread is interrupted.
     void forward(OutputReceiver receiver) throws IOException {
         try {
             for (var piece = takeChunk(); piece.bytes.length > 0; piece = takeChunk()) {
@@ -132,7 +137,7 @@ final class OutputBuffer {
         }
     }
 
-    /// Drops waiting and future output, so that the process does not wait for a client that has left.
+    /// Drops buffered and future output, so that the process does not block on a disconnected client.
     void discard() {
         try (var _ = HeldLock.lock(lock)) {
             chunks.clear();
@@ -143,7 +148,7 @@ final class OutputBuffer {
         onSpaceAvailable.run();
     }
 
-    /// The next piece; an empty one marks the end.
+    /// Waits for the next chunk of output and removes the chunk. An empty chunk marks the end.
     private Chunk takeChunk() throws InterruptedException {
         boolean hasRoomAgain = false;
         Chunk piece;

@@ -3,10 +3,12 @@ package io.panal.containers.lifecycle;
 import io.panal.containers.logs.LogStream;
 import java.io.IOException;
 
-/// Receives the output of a process.
+/// Receives the stdout and stderr of a process in a container.
 @FunctionalInterface
 public interface OutputReceiver {
-    /// @param bytes a buffer that is only valid during the call
+    /// Handles a chunk of stdout or stderr.
+    ///
+    /// @param bytes a buffer that is valid only during the call
     /// @throws IOException to stop receiving
     void onOutput(LogStream stream, byte[] bytes) throws IOException;
 }

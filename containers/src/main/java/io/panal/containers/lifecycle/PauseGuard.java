@@ -8,14 +8,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// A shell that thaws control groups if the daemon dies or stands still while it has them frozen.
+/// A watchdog shell process that thaws frozen cgroups if the daemon dies or hangs during a pause.
 public final class PauseGuard implements AutoCloseable {
     static final Duration HEARTBEAT_TIMEOUT = Duration.ofSeconds(10);
 
     private static final System.Logger LOG = System.getLogger(PauseGuard.class.getName());
     private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(1);
 
-    /// It sleeps because a dead daemon's request to freeze may still be under way.
+    /// The script that reads heartbeats from stdin, and thaws the cgroups when heartbeats stop. Sleeps before
+    /// thawing, because a dead daemon's freeze request may still be in flight.
     private static final String WATCHDOG_SCRIPT = """
             while word=$(timeout "$0" sh -c 'read -r word && echo "$word"'); do
                 [ "$word" = end ] && exit 0
@@ -55,9 +56,9 @@ public final class PauseGuard implements AutoCloseable {
         }
     }
 
-    /// Ends the guard, and waits for that, so that it cannot thaw a later pause.
+    /// Ends the watchdog and waits for the exit, so that a later pause cannot be thawed.
     ///
-    /// @return whether it has left the groups alone
+    /// @return true if the watchdog has not thawed the cgroups
     public boolean dismiss() {
         sendLine("end");
         return shell.onExit().join().exitValue() == 0;

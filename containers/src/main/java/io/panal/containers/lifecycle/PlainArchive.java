@@ -15,11 +15,11 @@ import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
 
-/// The uncompressed form of a client's archive. As with dockerd, the archive may be compressed with gzip, bzip2,
-/// xz or zstd.
+/// Decompresses a client's archive on the fly. As with dockerd, the archive may be plain or compressed with gzip,
+/// bzip2, xz or zstd.
 ///
-/// The last three need the programs of the host. Open the archive where the host's root is the root; otherwise the
-/// container's programs would run.
+/// The last three formats need the host's programs. Open the archive under the host's root, or the container's
+/// programs would run.
 public final class PlainArchive extends FilterInputStream {
     private static final System.Logger LOG = System.getLogger(PlainArchive.class.getName());
     private static final int MAGIC_BYTES_MAX = 6;
@@ -35,8 +35,8 @@ public final class PlainArchive extends FilterInputStream {
         this.program = program;
     }
 
-    /// A compression: the first bytes of its files, as a pattern of hexadecimal digits, and the program that
-    /// decompresses them.
+    /// A compression format with its magic bytes, as a pattern of hexadecimal digits, and the host program that
+    /// decompresses the format.
     private enum ExternalFormat {
         BZIP2("425a68", "bzip2", "bzip2"),
         XZ("fd377a585a00", "xz", "xz-utils"),
@@ -54,10 +54,13 @@ public final class PlainArchive extends FilterInputStream {
         }
     }
 
+    /// A running decompression process, and the thread that writes the archive to the process's stdin.
     private record Decompressor(ExternalFormat kind, Process process, Thread feeding) {}
 
-    /// @param archive stays open; the decompression may have read beyond the archive's end
-    /// @throws IOException if this host does not have the program
+    /// Detects an archive's compression by the magic bytes, and opens the uncompressed stream.
+    ///
+    /// @param archive the input, which stays open; decompression may read beyond the archive's end
+    /// @throws IOException if this host lacks the decompression program
     public static PlainArchive of(InputStream archive) throws IOException {
         var in = new BufferedInputStream(archive, BUFFER_BYTES);
         in.mark(MAGIC_BYTES_MAX);
@@ -123,7 +126,8 @@ public final class PlainArchive extends FilterInputStream {
         return count;
     }
 
-    /// Fails if the program has failed, so that a part of a damaged archive is not taken for all of it.
+    /// Throws if the decompression program has failed, so that part of a corrupt archive is not mistaken for the
+    /// whole.
     private static void checkExitCode(Decompressor running) throws IOException {
         try {
             if (running.process().waitFor() != 0) {
@@ -136,7 +140,7 @@ public final class PlainArchive extends FilterInputStream {
         }
     }
 
-    /// Ends the decompression. Bytes that it has not read remain in the archive's stream.
+    /// Stops the decompression. Unread bytes remain in the underlying stream, which stays open.
     @Override
     public void close() throws IOException {
         if (program.isPresent()) {

@@ -16,11 +16,12 @@ import java.util.List;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Changes the plan of an existing container: its name, limits, host names and details.
+/// Updates an existing container's name, resource limits, host files or stored request.
 ///
-/// Each change runs between two steps of the container's life, so no start and no other change overlaps it.
+/// Each change holds the container's lifecycle lock, so no start and no other change overlaps.
 final class PlanChanges {
-    /// Parts of the specification's resources that [ContainerLimits] defines completely.
+    /// The sections of the OCI `resources` that [ContainerLimits] defines completely, and that an update replaces
+    /// instead of merging.
     private static final List<String> REPLACED_RESOURCE_SECTIONS = List.of("memory", "cpu", "pids");
 
     private final Containerd containerd;
@@ -94,7 +95,9 @@ final class PlanChanges {
         applyLocked(id, container -> storePlan(container, container.plan().withOrigin(origin)));
     }
 
+    /// An update of a container's plan, which runs under the lifecycle lock.
     private interface Change {
+        /// Applies the plan update to the container.
         void applyTo(TrackedContainer container) throws IOException;
     }
 

@@ -5,14 +5,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// Paths of the named pipes of one process, for its shim.
+/// The paths of the named pipes that the shim connects to one process's stdin, stdout and stderr.
 ///
-/// @param input empty if the process has no input
-/// @param error empty if both outputs use one pipe, as on a terminal
+/// @param input the stdin pipe; empty without stdin
+/// @param error the stderr pipe; empty if both outputs share one pipe, as on a terminal
 record ProcessStreams(String input, String output, String error) {
-    /// Chooses the paths without creating the pipes.
+    /// Chooses the pipes' paths in a directory, without creating the pipes.
     ///
-    /// @param prefix distinguishes the processes of one container
+    /// @param prefix the file name prefix that distinguishes the processes of one container
     static ProcessStreams in(Path directory, String prefix, boolean terminal, boolean stdin) {
         return new ProcessStreams(
                 stdin ? directory.resolve(prefix + "stdin").toString() : "",

@@ -17,7 +17,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/// Tells the containers' lives what containerd knows: at the start, after each interruption and with every event.
+/// Reconciles the containers' state machines with containerd: at the daemon's start, after each reconnection, and
+/// on every event.
 final class Reconciliation implements ContainerdEvents.Listener {
     private static final System.Logger LOG = System.getLogger(Reconciliation.class.getName());
 
@@ -40,7 +41,8 @@ final class Reconciliation implements ContainerdEvents.Listener {
         this.eventSink = eventSink;
     }
 
-    /// Finds the containers of earlier daemons, and returns when their states agree with containerd's tasks.
+    /// Loads the containers of previous daemons, cleans up leftovers, and blocks until all states match
+    /// containerd's tasks.
     void recover(ContainersSettings settings, ContainerRecords records, ContainerCreator creation, VolumeMounts volumes)
             throws IOException {
         creation.undoUnfinished();
@@ -69,7 +71,8 @@ final class Reconciliation implements ContainerdEvents.Listener {
         OrphanedShims.killAll(containerd.socket(), withTask);
     }
 
-    /// Must precede all checks: a container that has ended meanwhile would unmount a volume that others use.
+    /// Registers a recovered running container as a user of its mounted volumes. Must precede all state checks, or
+    /// a container that has exited meanwhile would unmount a shared volume.
     private static void keepMounted(TrackedContainer container, VolumeMounts volumes) {
         try {
             volumes.retainAll(container.plan());
@@ -78,10 +81,10 @@ final class Reconciliation implements ContainerdEvents.Listener {
         }
     }
 
-    /// Ids of the containers that have a task.
+    /// Returns the IDs of the containers that have a containerd task.
     ///
-    /// containerd sends them in one message and ignores filters. Each entry has less than 1 KB and needs a shim
-    /// of several megabytes, so a host runs out of memory long before the message is full.
+    /// containerd sends the list in one message and ignores filters. Each entry has less than 1 KB and needs a
+    /// shim of several megabytes, so a host runs out of memory long before the message is full.
     private Set<String> listTasks() throws ContainersException {
         var request = ListTasksRequest.getDefaultInstance();
         return Containerd.call(() -> containerd.tasks().list(request)).getTasksList().stream()
@@ -89,7 +92,8 @@ final class Reconciliation implements ContainerdEvents.Listener {
                 .collect(Collectors.toSet());
     }
 
-    /// The containers whose state may differ from their task's.
+    /// Returns the containers whose state may differ from containerd's: all that have a task or are recorded as
+    /// running.
     private List<TrackedContainer> containersToCheck(Set<String> withTask) {
         return tracked.all().stream()
                 .filter(container ->

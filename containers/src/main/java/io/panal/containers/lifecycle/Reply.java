@@ -5,7 +5,7 @@ import io.panal.containers.plan.ContainersException;
 import java.io.IOException;
 import java.util.concurrent.CountDownLatch;
 
-/// The answer to a request about a container, for which a caller waits.
+/// The future response to a lifecycle request about a container.
 public final class Reply implements AutoCloseable {
     private final String id;
     private final Runnable withdraw;
@@ -22,7 +22,7 @@ public final class Reply implements AutoCloseable {
         completed.countDown();
     }
 
-    /// Waits for the answer to [Containers#watch].
+    /// Blocks until the condition of [Containers#watch] is met.
     ///
     /// @return the container's exit code
     /// @throws IOException if the awaited removal has failed, or the daemon stops
@@ -34,9 +34,9 @@ public final class Reply implements AutoCloseable {
         throw new IllegalStateException("not the response to a wait: " + outcome);
     }
 
-    /// Waits for the answer, whatever interrupts the caller.
+    /// Waits uninterruptibly for the response.
     ///
-    /// @return false if the container was already as the request wants it
+    /// @return false if the container was already in the requested state
     boolean await() throws IOException {
         boolean interrupted = false;
         while (completed.getCount() > 0) {
@@ -52,7 +52,8 @@ public final class Reply implements AutoCloseable {
         return outcomeOrThrow().equals(new LifeEffect.Done(true));
     }
 
-    /// As [#await], for a request that may take any time. After an interruption the request still goes on.
+    /// Waits for the response like [#await], but fails on an interrupt, for a request without a time limit. The
+    /// request itself continues.
     boolean awaitUnlessInterrupted() throws IOException {
         try {
             completed.await();
@@ -71,7 +72,7 @@ public final class Reply implements AutoCloseable {
         return outcome;
     }
 
-    /// Ends a wait that has no answer yet.
+    /// Cancels a wait that has no response yet.
     @Override
     public void close() {
         withdraw.run();

@@ -33,7 +33,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Runs work on the files of containers and images, on a thread whose root is their root.
+/// Runs work on the files of a container or image, on a thread whose root directory is that container's or image's
+/// root.
 final class RootFiles {
     private static final Duration EXIT_EVENT_TIMEOUT = Duration.ofSeconds(15);
 
@@ -47,7 +48,8 @@ final class RootFiles {
         this.settings = settings;
     }
 
-    /// All files that the container sees, including its volumes.
+    /// Runs work on all files that a container sees, including volumes. Mounts the files temporarily if the
+    /// container is stopped.
     <T> T runInContainer(TrackedContainer container, NetworkNamespace.NamespaceAction<T> work) throws IOException {
         while (container.runLocked(container::state) instanceof ContainerState.Running running) {
             var ended = container.exitLatch();
@@ -63,7 +65,8 @@ final class RootFiles {
         });
     }
 
-    /// Every container has these files, also before its first start; Docker's are empty until then too.
+    /// Creates missing host files such as `/etc/hosts` as empty files. As in Docker, these files exist even before
+    /// the container's first start.
     private static void createHostFiles() throws IOException {
         Path folder = Path.of("/etc");
         if (Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS) && Files.isWritable(folder)) {
@@ -77,8 +80,8 @@ final class RootFiles {
         }
     }
 
-    /// The container's mounts by their paths on this host. A file system in memory is missing, because it only
-    /// exists while the container runs.
+    /// Returns the host path of each of the container's mounts, outermost first. Omits tmpfs mounts, which exist
+    /// only while the container runs.
     private static Map<MountPlan, Path> mountSources(TrackedContainer container) {
         var places = new LinkedHashMap<MountPlan, Path>();
         for (var mount : MountPlan.outerFirst(container.plan().mounts())) {
@@ -107,15 +110,16 @@ final class RootFiles {
         }
     }
 
-    /// The files that a commit would contain: read-only and without volumes.
+    /// Runs work on the files that a commit of the container would contain: read-only and without volumes.
     <T> T runInLayers(TrackedContainer container, NetworkNamespace.NamespaceAction<T> work) throws IOException {
         Optional<T> done = container.state().isRunning() ? runInTaskRoot(container.id(), work) : Optional.empty();
         return done.isPresent() ? done.get() : runWithMounts(toReadOnly(fetchRootMounts(container.id())), Map.of(), work);
     }
 
-    /// Uses the task's own mount: the kernel warns of a second overlay over a layer that is being written to.
+    /// Runs work on a read-only bind mount of the running task's root, because the kernel warns about a second
+    /// overlay on a layer that is being written.
     ///
-    /// @return empty if the task's files are not mounted, for example because it has just ended
+    /// @return empty if the task's files are not mounted, for example just after the exit
     private <T> Optional<T> runInTaskRoot(String id, NetworkNamespace.NamespaceAction<T> work) throws IOException {
         Path files = containerd.taskRoot(id);
         var root = Files.createTempDirectory(Files.createDirectories(settings.run()), "root-");
@@ -136,15 +140,15 @@ final class RootFiles {
         }
     }
 
-    /// The files of an image, read-only.
+    /// Runs work on an image's files, read-only.
     ///
-    /// @param snapshot the image's topmost; empty if there is no image, and so no files
+    /// @param snapshot the image's topmost snapshot; empty for no image, and so no files
     <T> T runInImage(String snapshot, NetworkNamespace.NamespaceAction<T> work) throws IOException {
         return runWithMounts(imageMounts(snapshot), Map.of(), work);
     }
 
-    /// Mounts for an image's layers. They use the layers' directories instead of a view in containerd, because
-    /// nothing would protect a view from garbage collection.
+    /// Returns read-only mounts of an image's layers. Uses the layers' directories instead of a containerd view,
+    /// because nothing would protect a view from garbage collection.
     private List<Mount> imageMounts(String snapshot) throws ContainersException {
         if (snapshot.isEmpty()) {
             return List.of();
@@ -167,19 +171,20 @@ final class RootFiles {
                 .build());
     }
 
-    /// The container's changes to its image, as a layer.
+    /// Stores a container's file changes as a new image layer.
     ///
     /// @param parent the image's topmost snapshot; empty if there is none
     ImageLayer diffToLayer(String id, String parent, ImageImport imageImport) throws ContainersException {
         return imageImport.createDiffLayer(imageMounts(parent), fetchRootMounts(id));
     }
 
-    /// The directories with the container's own files and its image's layers.
+    /// Returns the overlay directories of a container: the writable layer and the image's layers.
     WritableLayer writable(String id) throws ContainersException {
         return writable(fetchRootMounts(id).getFirst());
     }
 
-    /// As [#writable(String)], but asks containerd only once: the directories never change.
+    /// Returns a container's overlay directories like [#writable(String)], but cached, because the directories
+    /// never change.
     WritableLayer writable(TrackedContainer container) throws ContainersException {
         if (container.mounts().isEmpty()) {
             container.cacheMounts(fetchRootMounts(container.id()));
@@ -204,7 +209,8 @@ final class RootFiles {
         return Containerd.call(() -> containerd.snapshots().mounts(request)).getMountsList();
     }
 
-    /// The same files as read-only layers, because the running container may have mounted the writable one.
+    /// Converts overlay mounts to read-only mounts of the same files, because the running container may have
+    /// mounted the writable layer.
     private static List<Mount> toReadOnly(List<Mount> mounts) {
         return mounts.stream()
                 .map(mount -> {
@@ -261,7 +267,7 @@ final class RootFiles {
                 mount.getType(), mount.getSource(), "/", mount.getOptionsList().contains("ro"), data);
     }
 
-    /// Creates the target of a mount as the runtime would create it: as a file if a file is mounted.
+    /// Creates a mount point as the runtime would: a file for a mounted file, otherwise a directory.
     private static boolean createMountPoint(Path target, boolean isDirectory) throws IOException {
         Files.createDirectories(target);
         if (!isDirectory) {

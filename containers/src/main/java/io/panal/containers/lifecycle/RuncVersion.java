@@ -4,11 +4,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 
-/// The version of runc, as shown by `docker info`.
+/// Reads the installed version of runc, for `docker info`.
 public final class RuncVersion {
     private RuncVersion() {}
 
-    /// @throws IOException if runc is missing, with what to install
+    /// Runs `runc --version`, and returns the version number.
+    ///
+    /// @throws IOException if runc is missing; the message names the package to install
     public static String read() throws IOException {
         Process process;
         try {

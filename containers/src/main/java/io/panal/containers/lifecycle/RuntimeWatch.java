@@ -25,23 +25,26 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
-/// Finds a containerd or a shim that hangs. Only its shim can report a container's end, so this compares what
-/// should run with the kernel's processes. For one thread.
+/// Detects a hanging containerd or shim. Only the shim can report a container's exit, so this class compares the
+/// running containers with the kernel's processes. Not thread-safe.
 public final class RuntimeWatch {
     private static final System.Logger LOG = System.getLogger(RuntimeWatch.class.getName());
 
     private static final int RESPONSE_SECONDS = 3;
-    /// The exit code is lost with the shim, so one that is only slow gets this time.
+    /// The time before an unresponsive shim of an exited container is killed. Spares a merely slow shim, because
+    /// the exit code is lost with the shim.
     private static final Duration KILL_DELAY = Duration.ofSeconds(12);
 
+    /// The time for which a killed shim is still reported.
     private static final Duration RETENTION = Duration.ofSeconds(15);
 
     private final Containerd containerd;
     private final TrackedContainers tracked;
-    /// The length of the silence, by container.
+    /// The time for which each shim has been unresponsive, by container ID.
     private final Map<String, Stopwatch> unresponsiveSince = new HashMap<>();
     private final Map<Condition, Deadline> killedShimReports = new LinkedHashMap<>();
 
+    /// A container whose shim may hang, with the kernel's status of the main process.
     private record Suspect(Container container, ProcessStatus process) {}
 
     RuntimeWatch(Containerd containerd, TrackedContainers tracked) {
@@ -49,7 +52,8 @@ public final class RuntimeWatch {
         this.tracked = tracked;
     }
 
-    /// Takes some seconds if something hangs. Kills a silent shim whose container has ended.
+    /// Returns the conditions for a hanging containerd or hanging shims, and kills an unresponsive shim whose
+    /// container has exited. Takes some seconds if something hangs.
     public List<Condition> check() {
         if (!containerd.isHealthy()) {
             return List.of(Condition.critical(
@@ -75,7 +79,8 @@ public final class RuntimeWatch {
         return found;
     }
 
-    /// Reading `/proc` costs far less than asking each shim.
+    /// Returns a running container as a suspect if the process has exited, or the shim is stopped or was
+    /// unresponsive. Reading `/proc` costs far less than querying each shim.
     private Optional<Suspect> findSuspect(Container container) {
         if (!(container.state() instanceof ContainerState.Running running)) {
             return Optional.empty();
@@ -103,7 +108,8 @@ public final class RuntimeWatch {
         return hanging;
     }
 
-    /// containerd gives a shim two seconds, and then fails, or calls the task's state unknown.
+    /// Returns whether a container's shim responds to a state query. containerd waits two seconds, and then fails
+    /// or reports an unknown state.
     private boolean isShimResponding(String id) {
         var request = GetRequest.newBuilder().setContainerId(id).build();
         try {
@@ -140,7 +146,9 @@ public final class RuntimeWatch {
                 shim.map(process -> Remedy.KILL_SHIM.text(process.pid())).orElse(Remedy.END_SHIM.text()));
     }
 
-    /// @param cause a format for the container's name
+    /// Creates a runtime warning about one container.
+    ///
+    /// @param cause a format string with a placeholder for the container's name
     private static Condition containerWarning(Container container, String cause, String remedy) {
         return Condition.warning(Kind.RUNTIME, cause.formatted(container.plan().name()), remedy)
                 .withSubject(container.id());

@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/// Reads names of signals, in the form of kill(1) and Docker.
+/// Parses signal names and numbers, as kill(1) and Docker do.
 public final class Signals {
     public static final int KILL = 9;
 
-    /// The position in the list is the signal's number on x86-64 and ARM. Source: signal(7).
+    /// The signal names, indexed by signal number on x86-64 and ARM. Source: signal(7).
     private static final List<String> NAMES = List.of(
             "", "HUP", "INT", "QUIT", "ILL", "TRAP", "ABRT", "BUS", "FPE", "KILL", "USR1", "SEGV", "USR2", "PIPE",
             "ALRM", "TERM", "STKFLT", "CHLD", "CONT", "STOP", "TSTP", "TTIN", "TTOU", "URG", "XCPU", "XFSZ", "VTALRM",
@@ -21,9 +21,9 @@ public final class Signals {
 
     private Signals() {}
 
-    /// Reads `SIGTERM`, `term`, `15`, `RTMIN+3`, `RTMAX-1`.
+    /// Returns the number of a signal such as `SIGTERM`, `term`, `15`, `RTMIN+3` or `RTMAX-1`.
     ///
-    /// @throws ContainersException INVALID, with Docker's message
+    /// @throws ContainersException INVALID for an unknown signal, with Docker's message
     public static int parse(String text) throws ContainersException {
         if (text.matches("[-+]?[0-9]{1,9}") && Integer.parseInt(text) != 0) {
             int number = Integer.parseInt(text);

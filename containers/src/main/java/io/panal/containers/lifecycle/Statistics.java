@@ -12,19 +12,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// The resources that a container has used, in the kernel's units. Counters start at zero with each start of the
-/// container.
+/// A container's resource usage, in the kernel's units. Counters restart at zero with each start of the container.
 ///
-/// @param pids current number of processes and threads
-/// @param pidsLimit zero if there is no limit
+/// @param pids the current number of processes and threads
+/// @param pidsLimit the limit of processes and threads; zero without a limit
 public record Statistics(Instant at, Cpu cpu, Memory memory, long pids, long pidsLimit, BlockIo blocks) {
     private static final long NANOS_PER_MICRO = 1000;
 
-    /// @param nanos CPU time on all cores
-    /// @param kernelNanos the part of it in the kernel
-    /// @param coreNanos the processor time by core; empty with control groups of version 2, which do not count it
-    /// @param periods number of periods in which the CPU limit applied
-    /// @param throttled number of periods in which the container reached the limit
+    /// A container's cumulative CPU time and throttling counters.
+    ///
+    /// @param nanos the CPU time on all cores
+    /// @param kernelNanos the CPU time in the kernel
+    /// @param coreNanos the CPU time by core; empty with cgroup v2, which has no such counters
+    /// @param periods the number of periods in which the CPU limit applied
+    /// @param throttled the number of periods in which the container reached the limit
     public record Cpu(
             long nanos,
             long kernelNanos,
@@ -38,20 +39,22 @@ public record Statistics(Instant at, Cpu cpu, Memory memory, long pids, long pid
         }
     }
 
-    /// @param bytes the memory in use, including the kernel's cache of files
-    /// @param peakBytes the maximum so far; zero if the kernel does not count it
-    /// @param limitBytes a very large number if there is no limit
-    /// @param details the counters of the group's `memory.stat`
+    /// A container's memory usage.
+    ///
+    /// @param bytes the memory in use, including the page cache
+    /// @param peakBytes the maximum so far; zero if the kernel does not count the peak
+    /// @param limitBytes the memory limit; a very large number without a limit
+    /// @param details the counters of the cgroup's `memory.stat`
     public record Memory(long bytes, long peakBytes, long limitBytes, Map<String, Long> details) {
         public Memory {
             details = Map.copyOf(details);
         }
     }
 
-    /// Transfers of block devices.
+    /// A container's block I/O counters, by device and operation.
     ///
-    /// @param bytes transferred bytes
-    /// @param requests number of transfers; empty if the kernel does not count them here
+    /// @param bytes the transferred bytes
+    /// @param requests the number of requests; empty if the kernel does not count requests here
     public record BlockIo(List<BlockIoCounter> bytes, List<BlockIoCounter> requests) {
         public BlockIo {
             bytes = List.copyOf(bytes);
@@ -59,10 +62,14 @@ public record Statistics(Instant at, Cpu cpu, Memory memory, long pids, long pid
         }
     }
 
-    /// @param operation the kernel's name: `Read`, `read`
+    /// The bytes or requests of one operation on one block device.
+    ///
+    /// @param operation the kernel's name of the operation, such as `Read` or `read`
     public record BlockIoCounter(long major, long minor, String operation, long amount) {}
 
-    /// @param group the container's control group, as an absolute path below the control groups' root
+    /// Reads a running container's current resource usage from containerd and the cgroup.
+    ///
+    /// @param group the container's cgroup, as an absolute path below the cgroup root
     static Statistics of(Containerd containerd, String id, String group) throws IOException {
         var request = MetricsRequest.newBuilder().addFilters("id==" + id).build();
         var metrics = Containerd.call(() -> containerd.tasks().metrics(request)).getMetricsList();

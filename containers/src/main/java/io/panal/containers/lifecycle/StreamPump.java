@@ -21,48 +21,51 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.LockSupport;
 
-/// Reads the output of all containers from their pipes, on one thread.
+/// Reads the output pipes of all containers on one thread, with epoll.
 ///
-/// Virtual threads cannot do this: one that reads a pipe blocks its platform thread. Only this thread opens,
-/// watches and closes descriptors, so none is used after the kernel has given its number to another file.
+/// Virtual threads do not help here, because reading a pipe blocks the carrier thread. Only the pump's thread
+/// polls and closes file descriptors, so no descriptor is used after the kernel has reused the number.
 final class StreamPump implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(StreamPump.class.getName());
     private static final int CHUNK_BYTES = 64 << 10;
     private static final int CHUNKS_PER_POLL = 4;
 
-    /// A pipe holds at most 1 MiB (`fs.pipe-max-size`).
+    /// The number of chunks in the largest pipe, which holds 1 MiB (`fs.pipe-max-size`).
     private static final int CHUNKS_PER_PIPE_MAX = (1 << 20) / CHUNK_BYTES;
 
-    /// A read of this size shows a process that writes large amounts. Its pipe then grows, and fills for a moment
-    /// before the next read, so that four threads are not woken for each of its pieces.
+    /// The read size that identifies a bulk writer. The writer's pipe is then enlarged and may fill briefly before
+    /// the next read, so that not every chunk wakes four threads.
     private static final int BULK_BYTES = 16 << 10;
 
     private static final int BULK_PIPE_BYTES = CHUNKS_PER_POLL * CHUNK_BYTES;
 
-    /// A log that gets so much in so short a time would fill the usual pipe while the daemon restarts.
+    /// The output within `BUSY_PERIOD` from which a log gets the largest pipe, because a default pipe would fill
+    /// while the daemon restarts.
     private static final int BUSY_BYTES = 8 << 10;
 
     private static final Duration BUSY_PERIOD = Duration.ofSeconds(5);
-    /// Root in a container shares 64 MiB of pipes with this process, and gets tiny ones beyond that
-    /// (`fs.pipe-user-pages-soft` in pipe(7)). So not every log can have the largest pipe.
+    /// Limits the pipes that are enlarged to 1 MiB. Root in a container shares 64 MiB of pipes with this process,
+    /// and gets tiny pipes beyond that (`fs.pipe-user-pages-soft` in pipe(7)).
     private static final int LARGEST_PIPES_MAX = 24;
 
-    /// Receives bytes on the pump's thread, so it must not wait.
+    /// Receives the bytes read from a pipe. Runs on the pump's thread, and must not block.
     interface Sink {
-        /// @param bytes a buffer that is only valid during the call
-        /// @return false to pause until [Source#resume]
+        /// Handles a chunk that was read from the pipe.
+        ///
+        /// @param bytes a buffer that is valid only during the call
+        /// @return false to pause reading until [Source#resume]
         boolean onBytes(byte[] bytes, int length) throws IOException;
 
-        /// Called when all writers have closed the pipe and all bytes were received.
+        /// Handles EOF: all writers have closed the pipe, and all bytes were delivered.
         void onEnd();
 
-        /// Whether the next daemon goes on reading this pipe.
+        /// Returns whether the next daemon continues reading this pipe after a restart.
         default boolean outlivesDaemon() {
             return false;
         }
     }
 
-    /// A pipe that the pump reads.
+    /// The handle of a named pipe that the pump reads and delivers to a [Sink].
     final class Source {
         private final int descriptor;
         private final Path path;
@@ -80,7 +83,7 @@ final class StreamPump implements AutoCloseable {
             this.sink = sink;
         }
 
-        /// Continues after the sink has paused.
+        /// Resumes reading the pipe after the sink has requested a pause.
         void resume() {
             enqueue(() -> {
                 if (paused && sources.get(descriptor) == this) {
@@ -90,8 +93,8 @@ final class StreamPump implements AutoCloseable {
             });
         }
 
-        /// Ends the source if the pipe has no writer. The kernel reports no end for a pipe that no writer has
-        /// ever opened.
+        /// Reads the pipe without waiting for epoll, and ends the source if there is no writer. epoll reports
+        /// no EOF for a pipe that no writer has ever opened.
         void poll() {
             enqueue(() -> {
                 if (sources.get(descriptor) == this) {
@@ -110,13 +113,15 @@ final class StreamPump implements AutoCloseable {
             });
         }
 
-        /// Reaches zero when the source has ended.
+        /// Returns the latch that opens when the pump has finished reading this pipe.
         CountDownLatch endLatch() {
             return ended;
         }
     }
 
+    /// An operation on file descriptors that is queued for the pump's thread.
     private interface Command {
+        /// Executes the operation on the pump's thread.
         void perform() throws IOException;
     }
 
@@ -130,9 +135,11 @@ final class StreamPump implements AutoCloseable {
     private final LogLines lines = new LogLines();
     private final Thread thread;
     private volatile boolean closing;
-    /// Whether the last round has emptied an enlarged pipe, and whether it has left one that is still full.
+    /// Indicates that the last pass read bulk data from an enlarged pipe, which should refill briefly before the
+    /// next pass.
     private boolean isFilling;
 
+    /// Indicates that the last pass left data in a pipe, so the next pass must not wait.
     private boolean isBehind;
     private int largestPipes;
 
@@ -140,12 +147,12 @@ final class StreamPump implements AutoCloseable {
         thread = LastingThreads.platform("container-output").start(this::run);
     }
 
-    /// A buffer for sinks. Only the pump's thread may use it.
+    /// Returns the buffer that sinks share for encoding log lines. Only the pump's thread may use the buffer.
     LogLines lines() {
         return lines;
     }
 
-    /// Starts reading an existing pipe, including what it already contains.
+    /// Starts delivering an existing named pipe's content to a sink, including bytes that are already buffered.
     Source read(Path path, Sink sink) throws KernelException {
         int descriptor = NamedPipes.openForReading(path);
         var source = new Source(descriptor, path, sink);
@@ -156,7 +163,7 @@ final class StreamPump implements AutoCloseable {
         return source;
     }
 
-    /// Calls `callback` once, on the pump's thread, when the descriptor has room.
+    /// Runs a callback once on the pump's thread, when the file descriptor becomes writable.
     void whenWritable(int descriptor, Runnable callback) {
         enqueue(() -> {
             boolean known = writableCallbacks.put(descriptor, callback) != null;
@@ -235,7 +242,9 @@ final class StreamPump implements AutoCloseable {
         isBehind |= !source.paused;
     }
 
-    /// @return whether there may be more
+    /// Reads one chunk from a pipe into the sink, and ends the source on EOF.
+    ///
+    /// @return whether more data may be available
     private boolean transferChunk(Source source) throws IOException {
         int count;
         try {
@@ -292,8 +301,7 @@ final class StreamPump implements AutoCloseable {
         }
     }
 
-    /// Stops reading. The pipes and their writers remain, and the next daemon continues where this one has
-    /// stopped.
+    /// Stops reading. The pipes and the writers remain, and the next daemon continues at the same position.
     @Override
     public void close() {
         closing = true;

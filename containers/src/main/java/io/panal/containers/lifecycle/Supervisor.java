@@ -4,12 +4,13 @@ import io.panal.containers.plan.Container;
 import java.io.IOException;
 import java.util.List;
 
-/// The steps in a container's life that need the rest of the daemon. See [Containers#supervise].
+/// Supplies the lifecycle steps that need the rest of the daemon: restart policy, networks, links and volume
+/// removal. See [Containers#supervise].
 ///
-/// Each method runs on the container's own thread, while nothing else changes the container. It may change the
-/// container's plan, but must not start, stop or remove the container.
+/// Each method runs on the container's own thread, while nothing else changes the container. A method may change
+/// the plan, but must not start, stop or remove the container.
 public interface Supervisor {
-    /// For containers that need nothing but their plan.
+    /// The no-op supervisor, for containers that need no networks, restarts or volume removal.
     Supervisor NONE = new Supervisor() {
         @Override
         public LifePolicy policy(Container container) {
@@ -26,24 +27,26 @@ public interface Supervisor {
         public void removeVolumes(Container removed) {}
     };
 
-    /// Read after the container's creation, and after each change of its stored request.
+    /// Returns a container's restart and removal policy. Called after the creation, and after each change of the
+    /// stored request.
     LifePolicy policy(Container container);
 
-    /// Attaches the container to its networks before each start. The start fails with the exception.
+    /// Attaches the container to its networks before each start. An exception fails the start.
     void connect(Container container) throws IOException;
 
-    /// A container that another one links to on the default network.
+    /// The target of a legacy `--link` on the default network.
     ///
-    /// @param name `/container/alias`
-    /// @param ports the ports that it exposes, as `number/protocol`
+    /// @param name the link's name, `/container/alias`
+    /// @param otherId the ID of the linked container
+    /// @param ports the linked container's exposed ports, as `number/protocol`
     record Link(String name, String otherId, String address, List<String> ports) {}
 
-    /// Read after [#connect].
+    /// Returns the targets of a container's legacy links. Called after [#connect].
     default List<Link> links(Container container) throws IOException {
         return List.of();
     }
 
-    /// Undoes [#connect], or the part of it that has succeeded. Must be safe to repeat.
+    /// Detaches the container from its networks, also after a partial [#connect]. Must be idempotent.
     void disconnect(Container container) throws IOException;
 
     /// Removes the anonymous volumes of a removed container.

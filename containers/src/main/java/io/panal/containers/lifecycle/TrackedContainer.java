@@ -26,10 +26,11 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
-/// This daemon's object for one container: its plan, its state, and what only exists while the daemon runs.
+/// The daemon's in-memory object for one container: the plan, the state, and runtime resources such as streams and
+/// locks.
 ///
-/// Only its [LifeLoop] changes the state. It holds the lock during each step, and so do changes of the plan; reading
-/// needs none.
+/// Only the container's [LifeLoop] changes the state. Lifecycle steps and plan changes hold the lock; reading
+/// needs no lock.
 final class TrackedContainer {
     private static final int EXEC_START_TIMEOUT_SECONDS = 20;
     private static final System.Logger LOG = System.getLogger(TrackedContainer.class.getName());
@@ -37,7 +38,8 @@ final class TrackedContainer {
     private static final String HEALTH_FILE = "health.json";
 
     final ReentrantLock lock = new ReentrantLock(true);
-    /// Written during a pause that the daemon makes for itself, and read by those who wait for its end.
+    /// The lock for the daemon's internal pauses: write-locked during the pause, and read-locked by callers that
+    /// wait for the end.
     final ReentrantReadWriteLock briefPause = new ReentrantReadWriteLock(true);
 
     final String image;
@@ -55,7 +57,8 @@ final class TrackedContainer {
     private volatile List<Mount> mounts = List.of();
     private volatile @Nullable InputPipe input;
 
-    /// Reads the state and the health that an earlier daemon has stored, if there are any.
+    /// Creates the object for a container record, and loads any state and health that a previous daemon has
+    /// stored.
     TrackedContainer(ContainerRecords.LoadedRecord found, Path directory, ContainerOutput output, Lifecycle lifecycle) {
         this.plan = found.kept().plan();
         this.image = found.kept().image();
@@ -69,6 +72,7 @@ final class TrackedContainer {
         this.life = new LifeLoop(this, record, lifecycle);
     }
 
+    /// Returns an immutable snapshot of the container's plan, state and health.
     Container view() {
         LifeRecord now = record;
         return new Container(plan, image, createdAt, now.state(), health, now.restarts());
@@ -90,7 +94,7 @@ final class TrackedContainer {
         return record.state();
     }
 
-    /// The mounts of the root file system; empty if containerd has not been asked yet.
+    /// Returns the cached mounts of the root file system; empty until fetched from containerd.
     List<Mount> mounts() {
         return mounts;
     }
@@ -115,7 +119,7 @@ final class TrackedContainer {
         }
     }
 
-    /// Opens at the end of the present process.
+    /// Returns the latch that opens when the current process exits.
     CountDownLatch exitLatch() {
         return exitLatch;
     }
@@ -128,22 +132,22 @@ final class TrackedContainer {
         outOfMemory = true;
     }
 
-    /// Runs work between two steps of the container's life.
+    /// Runs work under the container's lock, so that no lifecycle step overlaps.
     <T> T runLocked(NetworkNamespace.NamespaceAction<T> work) throws IOException {
         try (var _ = HeldLock.lock(lock)) {
             return work.run();
         }
     }
 
-    /// Starts another process in the container, which [#freeze] waits for.
+    /// Starts an exec process under a lock that makes [#freeze] wait until the start is complete.
     Execution startExec(NetworkNamespace.NamespaceAction<Execution> start) throws IOException {
         try (var _ = HeldLock.lock(execStartLock.readLock())) {
             return start.run();
         }
     }
 
-    /// Freezes the container while no process enters it. A frozen `runc exec` never returns, and containerd 1.6
-    /// thaws nothing while it waits for that.
+    /// Pauses the container once no exec is starting. A frozen `runc exec` never returns, and containerd 1.6 thaws
+    /// nothing while waiting for that call.
     void freeze(ContainerTasks tasks) throws IOException {
         try {
             if (!execStartLock.writeLock().tryLock(EXEC_START_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
@@ -160,14 +164,15 @@ final class TrackedContainer {
         }
     }
 
-    /// Writes the record for the next daemon, and shows it to readers even if the disk is full.
+    /// Persists the container's state for the next daemon, and publishes the state to readers even if the disk is
+    /// full.
     void store(LifeRecord next) throws IOException {
         boolean begins = next.state().isRunning() && !state().isRunning();
         try {
             if (begins && plan.host().health().isPresent()) {
                 updateHealth(Health.INITIAL);
             }
-            // containerd tells the next daemon of a pause, and a flush would prolong each pause for a backup.
+            // containerd reports a pause to the next daemon, and an fsync would prolong each pause for a backup.
             if (!next.differsOnlyInPause(record)) {
                 new DurableFile(directory.resolve(STATE_FILE))
                         .writeSmallJson(JsonMapper.shared().writeValueAsBytes(next));
@@ -188,7 +193,7 @@ final class TrackedContainer {
         return health;
     }
 
-    /// Changes the health and stores it for the next daemon.
+    /// Updates the container's health, and writes the health file for the next daemon.
     void updateHealth(Health next) throws IOException {
         health = Optional.of(next);
         Path draft = Files.write(
@@ -196,7 +201,8 @@ final class TrackedContainer {
         Files.move(draft, directory.resolve(HEALTH_FILE), StandardCopyOption.ATOMIC_MOVE);
     }
 
-    /// A damaged file counts as missing: containerd still knows whether the container runs.
+    /// Parses a JSON file in the container's directory. A corrupt file counts as missing, because containerd still
+    /// reports whether the container runs.
     private <T> Optional<T> readJsonFile(String name, Class<T> type) {
         Path file = directory.resolve(name);
         try {

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// The containers that this daemon manages, by id and by name.
+/// Indexes this daemon's containers by ID and by name, and reserves names.
 final class TrackedContainers {
     private final Map<String, TrackedContainer> byId = new ConcurrentHashMap<>();
     private final Map<String, String> idsByName = new ConcurrentHashMap<>();
@@ -32,7 +32,9 @@ final class TrackedContainers {
         return name;
     }
 
-    /// Reserves a name for a container, unless it has reserved it already.
+    /// Reserves a name for a container. Idempotent for the same container.
+    ///
+    /// @throws ContainersException CONFLICT if another container has the name
     void claim(String name, String id) throws ContainersException {
         var holder = idsByName.putIfAbsent(name, id);
         if (holder != null && !holder.equals(id)) {

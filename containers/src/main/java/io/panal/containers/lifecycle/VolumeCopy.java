@@ -25,26 +25,30 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Copies the image's files at a volume's target into the volume if it is empty, as Docker does.
+/// Populates an empty volume with the image's files at the mount target, as Docker does.
 ///
-/// A stranger may have written the target and the image's links, and another container may put links into the volume
-/// meanwhile. So the target is resolved with the image as root, and the copy sees nothing but image and volume.
+/// The target and the image's symlinks are untrusted, and another container may put symlinks into the volume
+/// meanwhile. So the target is resolved with the image as root, and the copy can reach only the image and the
+/// volume.
 final class VolumeCopy {
     private static final System.Logger LOG = System.getLogger(VolumeCopy.class.getName());
     private static final Path ROOT = Path.of("/");
     private static final String IMAGE_MOUNT_POINT = "image";
     private static final String VOLUME_MOUNT_POINT = "volume";
-    /// Exists beside a volume's directory until the copy is on the disk.
+    /// The marker file that exists beside a volume's directory until the copy is durable.
     private static final String UNFINISHED_MARKER = "filling";
 
-    /// Finds the directories of the image's layers, topmost first. Called only if a volume needs them.
+    /// Supplies the directories of an image's layers lazily, only if a volume needs a copy.
     interface Layers {
+        /// Returns the directories of the image's layers, topmost first.
         List<Path> directories() throws IOException;
     }
 
     private VolumeCopy() {}
 
-    /// @param scratch a directory of the host; only the copying thread sees what is mounted on it
+    /// Copies the image's files into each of the plan's volumes that allows copying and is empty or partly copied.
+    ///
+    /// @param scratch a host directory for mounts that only the copying thread sees
     static void populate(ContainerPlan plan, Layers layers, VolumeMounts mounts, Path scratch) throws IOException {
         for (var mount : plan.mounts()) {
             if (mount instanceof MountPlan.Volume volume
@@ -106,7 +110,8 @@ final class VolumeCopy {
         }
     }
 
-    /// The parts of a task's named volumes that take the place of its image's `VOLUME`s.
+    /// Returns the subpaths of a task's named volumes that replace the anonymous volumes for the image's
+    /// `VOLUME`s.
     static List<MountPlan.Volume> partsFor(Collection<String> imageVolumes, ContainerPlan plan) {
         List<MountPlan.Volume> parts = new ArrayList<>();
         for (String target : plan.origin().owner().isOfService() ? imageVolumes : List.<String>of()) {
@@ -130,7 +135,7 @@ final class VolumeCopy {
         return ROOT.resolve(target.replace('\0', '_')).normalize();
     }
 
-    /// Creates a missing part with the image's files, as Docker's anonymous volume would have them.
+    /// Creates a missing subpath in a volume, with the image's files that Docker's anonymous volume would contain.
     static void createPart(MountPlan.Volume part, Layers layers, VolumeMounts mounts, Path scratch) throws IOException {
         var data = Path.of(part.source());
         var inside = ROOT.resolve(part.subpathOrEmpty());
@@ -149,7 +154,8 @@ final class VolumeCopy {
         return new DurableFile(Path.of(volume.source()).resolveSibling(UNFINISHED_MARKER));
     }
 
-    /// The directory that a target leads to, relative to the root and without links; empty if there is none.
+    /// Resolves the symlinks in a mount target, and returns the path relative to the root; empty if the target is
+    /// no directory.
     private static Optional<Path> resolveDirectory(String target) throws IOException {
         var path = ROOT.resolve(target);
         return Files.isDirectory(path) ? Optional.of(ROOT.relativize(path.toRealPath())) : Optional.empty();
@@ -165,7 +171,7 @@ final class VolumeCopy {
         }
     }
 
-    /// Whether the mounted part of a volume is an empty directory.
+    /// Returns whether the volume, or the subpath to mount, is an empty directory.
     private static boolean isEmpty(MountPlan.Volume volume) throws IOException {
         try (FileHandle part = FileHandle.resolveBeneath(Path.of(volume.source()), "./" + volume.subpathOrEmpty())) {
             return part.facts().isDirectory() && isEmpty(part.path());
@@ -181,13 +187,14 @@ final class VolumeCopy {
         }
     }
 
-    /// Copies directories, regular files and links. What another container has created meanwhile stays.
+    /// Copies directories, regular files and links from the image to a volume. Keeps files that another container
+    /// has created meanwhile.
     private static final class CopyVisitor implements FileTrees.Visitor {
         private final Path from;
         private final Path to;
-        /// The copies of files with several names, by device and inode.
+        /// The first copy of each hard-linked file, by device and inode.
         private final Map<List<Long>, Path> hardLinkTargets = new HashMap<>();
-        /// Whether an earlier copy may have left files that are too short.
+        /// Indicates that an interrupted copy may have left truncated files, which are then replaced.
         private final boolean isRepair;
 
         private long skipped;

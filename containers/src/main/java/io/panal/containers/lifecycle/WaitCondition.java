@@ -1,10 +1,10 @@
 package io.panal.containers.lifecycle;
 
-/// What a caller of [Containers#watch] waits for. The removal of the container also ends each wait.
+/// The condition that ends a wait by [Containers#watch]. The removal of the container ends every wait.
 public enum WaitCondition {
-    /// Holds at once if the container neither runs nor waits for a restart; otherwise as [#NEXT_EXIT].
+    /// Ends the wait at once if the container is neither running nor restarting; otherwise acts like [#NEXT_EXIT].
     NOT_RUNNING,
-    /// The process ends, even if a restart follows; or a user cancels a pending restart.
+    /// Ends the wait when the process exits, even if a restart follows, or when a user cancels a pending restart.
     NEXT_EXIT,
     REMOVED
 }

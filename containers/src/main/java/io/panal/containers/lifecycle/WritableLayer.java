@@ -16,16 +16,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// The files that a container has written over its image, read from the layers' directories.
+/// Inspects a container's writable layer directly in the overlayfs directories.
 ///
-/// Source: the kernel's `Documentation/filesystems/overlayfs.rst`: a device 0/0 marks a deleted file.
+/// Source: the kernel's `Documentation/filesystems/overlayfs.rst`: a device 0/0 (whiteout) marks a deleted file.
 ///
 /// @param upper the directory with the container's changes
-/// @param lower the directories of its image's layers, topmost first
+/// @param lower the directories of the image's layers, topmost first
 record WritableLayer(Path upper, List<Path> lower) {
     private static final int CHARACTER_DEVICE = 0020000;
     private static final int FILE_TYPE_MASK = 0170000;
-    /// Files that Panal creates for the runtime at each start. dockerd keeps them in a layer of their own.
+    /// The paths that are created for the runtime at each start, and so do not count as changes. dockerd keeps
+    /// these paths in a separate layer.
     private static final Set<String> RUNTIME_PATHS = Set.of(
             "/.dockerenv",
             "/dev",
@@ -42,7 +43,7 @@ record WritableLayer(Path upper, List<Path> lower) {
             "/sys/fs",
             "/sys/fs/cgroup");
 
-    /// The changes by path, including the directories above each changed file, as `docker diff` lists them.
+    /// Returns the changed files and their parent directories, sorted by path, as for `docker diff`.
     List<FileChange> changes() throws IOException {
         try (var budget = new ListBudget()) {
             return changes(budget);
@@ -54,7 +55,7 @@ record WritableLayer(Path upper, List<Path> lower) {
         FileTrees.walk(FileNames.bytes(upper.toString()), (path, file) -> {
             String name = "/" + FileNames.text(path);
             if (path.length > 0 && !RUNTIME_PATHS.contains(name)) {
-                // The name is copied for the list of parents, the result and the answer.
+                // The name is copied for the list of parents, the result and the response.
                 budget.spend(name, name, name, name);
                 found.put(name, kind(path, file.facts()));
             }
@@ -69,17 +70,18 @@ record WritableLayer(Path upper, List<Path> lower) {
                 .toList();
     }
 
-    /// The size of all files in the layer.
+    /// Returns the total size of the files in the writable layer.
     long sizeBytes() throws IOException {
         return FileTrees.sizeBytes(upper);
     }
 
-    /// Makes the directories of a new layer survive a power failure; containerd flushes only its record of them.
+    /// Fsyncs a new layer's directories against a power failure, because containerd flushes only its own record.
     void flushDirectories() throws IOException {
         DurableFile.flush(upper.resolveSibling(""));
     }
 
-    /// Hides the image's `/dev` if that is no directory, as dockerd's own layer does: runc expects one there.
+    /// Hides an image's `/dev` that is no directory behind a new directory, which runc expects. dockerd's own
+    /// layer does the same.
     void ensureDevDirectory() throws IOException {
         if (findInImage(FileNames.bytes("dev"))
                 .filter(facts -> !facts.isDirectory())
@@ -95,7 +97,8 @@ record WritableLayer(Path upper, List<Path> lower) {
         return findInImage(path).isPresent() ? FileChange.Kind.MODIFIED : FileChange.Kind.ADDED;
     }
 
-    /// The image's file at a path without links.
+    /// Returns the metadata of the image's file at a path without symlinks; empty if the file is missing or
+    /// deleted by a layer.
     private Optional<FileHandle.Facts> findInImage(byte[] path) throws IOException {
         for (Path layer : lower) {
             try (FileHandle top = FileHandle.resolveInRoot(layer, "/");

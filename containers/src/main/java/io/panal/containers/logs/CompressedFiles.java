@@ -15,9 +15,11 @@ import java.util.concurrent.Executors;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
-/// The older files of a log with the option `compress`. They are in gzip and end with `.gz`, as in Docker.
+/// Compresses and decompresses rotated log files for the option `compress`. The files use gzip and end with `.gz`,
+/// as in Docker.
 final class CompressedFiles {
-    /// All logs share one thread, so that compression takes at most one processor and never delays a container.
+    /// The single thread that compresses all logs, so that compression takes at most one CPU and never delays a
+    /// container.
     static final Executor THREAD = Executors.newSingleThreadExecutor(
             Thread.ofPlatform().name("log-compression").daemon().factory());
 
@@ -29,7 +31,7 @@ final class CompressedFiles {
         return plain.resolveSibling(plain.getFileName() + ".gz");
     }
 
-    /// Returns when the bytes are on the disk. Closes `compressed`.
+    /// Writes a gzip copy of a log file, then fsyncs and closes `compressed`.
     static void compress(FileChannel plain, FileChannel compressed) throws IOException {
         try (var out = new GZIPOutputStream(Channels.newOutputStream(compressed), BUFFER_BYTES)) {
             Channels.newInputStream(plain).transferTo(out);
@@ -38,9 +40,10 @@ final class CompressedFiles {
         }
     }
 
-    /// Returns the content in a file without a name, because readers jump about in it. Closes `compressed`.
+    /// Decompresses a log file into an anonymous temporary file, because readers need random access. Closes
+    /// `compressed`.
     ///
-    /// @param directory its file system holds that file until the caller closes it
+    /// @param directory the directory whose file system holds the temporary file until closed
     static FileChannel decompress(FileChannel compressed, Path directory) throws IOException {
         try (compressed;
                 var in = new GZIPInputStream(Channels.newInputStream(compressed), BUFFER_BYTES)) {

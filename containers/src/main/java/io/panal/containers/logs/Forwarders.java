@@ -23,28 +23,33 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Runs the log drivers of this host, one at a time for each container, and says what is wrong with them.
+/// Runs this host's forwarding log drivers, with one forwarder for each container, and reports stalled receivers
+/// and lost lines.
 public final class Forwarders implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(Forwarders.class.getName());
-    /// A receiver's restart is no problem.
+    /// The time for which a line may wait before the receiver is reported. Tolerates a receiver's restart.
     private static final Duration STALL_THRESHOLD = Duration.ofSeconds(20);
-    /// For so long after its last line, a container that has ended counts like one that runs.
+    /// The time after the last log line in which an exited container is treated like a running container.
     private static final Duration RECENT_PERIOD = Duration.ofMinutes(1);
     private static final Duration LOSS_REPORT_DURATION = Duration.ofMinutes(10);
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
     private static final int CONDITIONS_MAX = 4;
 
+    /// One container's log forwarding with the thread that runs the forwarding.
+    ///
+    /// @param receiver the destination's driver and address
     private record ActiveForwarder(LogForwarding forwarding, Thread thread, String receiver) {}
 
+    /// A warning about lost log lines, and the time until which the warning is reported.
     private record Loss(Condition condition, Deadline end) {}
 
     private final Map<String, ActiveForwarder> running = new ConcurrentHashMap<>();
     private final Map<String, Loss> losses = new ConcurrentHashMap<>();
-    /// Thousands of ended logs may wait for one receiver, so they take turns.
+    /// The lock for each receiver that sends ended logs one at a time, because thousands of logs may be waiting.
     private final Map<String, ReentrantLock> backlogLocks = new ConcurrentHashMap<>();
 
-    /// Forwards the lines of a container that runs. Release 0.2.0 has stored no position, and has sent what is
-    /// there.
+    /// Starts forwarding a running container's log. Without a stored position, begins at the log's end: release
+    /// 0.2.0 stored no position, but has sent the existing lines.
     public void begin(LogPlan plan, LogFile log) {
         Path position = LogForwarding.positionFile(log);
         if (plan.forwarding().isPresent() && !Files.exists(position)) {
@@ -57,7 +62,7 @@ public final class Forwarders implements AutoCloseable {
         resume(plan, log);
     }
 
-    /// Goes on at the stored position, if there is one, in place of the container's previous forwarder.
+    /// Resumes forwarding a log at the stored position, if any, and replaces the container's previous forwarder.
     public synchronized void resume(LogPlan plan, LogFile log) {
         if (plan.forwarding().isEmpty() || !Files.exists(LogForwarding.positionFile(log))) {
             return;
@@ -95,7 +100,7 @@ public final class Forwarders implements AutoCloseable {
         }
     }
 
-    /// A line that is on its way may finish, because it would otherwise be sent twice.
+    /// Stops a forwarder, but lets a line in flight finish, because that line would otherwise be sent twice.
     private static void stop(ActiveForwarder forwarder) {
         forwarder.forwarding().isStopped = true;
         if (forwarder.forwarding().lineWaitTime.isEmpty()) {
@@ -114,7 +119,8 @@ public final class Forwarders implements AutoCloseable {
         return running.containsKey(container);
     }
 
-    /// Call this before a container's log is deleted. The file that is open is forwarded for another minute.
+    /// Waits briefly for a container's pending lines before the log is deleted. The open file is then forwarded in
+    /// the background for another minute.
     public void drain(String container) {
         ActiveForwarder forwarder = running.get(container);
         Interrupts.runOrReturn(() -> {
@@ -127,7 +133,7 @@ public final class Forwarders implements AutoCloseable {
         });
     }
 
-    /// Gives up the lines that still wait.
+    /// Stops a container's forwarder, and reports the unsent lines as lost.
     void abandon(String container) {
         ActiveForwarder forwarder = running.remove(container);
         if (forwarder != null) {
@@ -151,7 +157,8 @@ public final class Forwarders implements AutoCloseable {
         }
     }
 
-    /// At most two conditions for each receiver, however many containers use it.
+    /// Returns the node conditions for stalled receivers and lost lines: at most two for each receiver, regardless
+    /// of the number of containers.
     public List<Condition> conditions() throws IOException {
         losses.values().removeIf(loss -> loss.end().isOver());
         Map<String, List<LogForwarding>> byReceiver = running.values().stream()
@@ -171,7 +178,8 @@ public final class Forwarders implements AutoCloseable {
                 .toList();
     }
 
-    /// Old tasks may wait at an address that has been corrected since, which is only a note.
+    /// Returns the condition for a receiver that accepts no lines. If only old tasks wait, the condition is just a
+    /// note, because the address may have been corrected since.
     private static Optional<Condition> findStallCondition(List<LogForwarding> group) {
         Optional<LogForwarding> stuck = group.stream()
                 .filter(work -> work.isConnectionStalled
@@ -200,7 +208,7 @@ public final class Forwarders implements AutoCloseable {
                         > Instant.now().minus(RECENT_PERIOD).toEpochMilli();
     }
 
-    /// The next daemon goes on.
+    /// Stops all forwarders. The next daemon resumes at the stored positions.
     @Override
     public void close() {
         List<ActiveForwarder> all = List.copyOf(running.values());

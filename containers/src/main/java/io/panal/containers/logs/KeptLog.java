@@ -18,15 +18,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
-/// The directory with the log of one removed task. It has its container's id as name, and counts once it has its
-/// record. At first it has links to the container's files, later [one packed file][PackedLogs].
+/// The directory that retains one removed task's log. The directory is named by the container ID, and is valid
+/// once the description file exists. The log first consists of hard links to the container's files, and later of
+/// one zip file ([PackedLogs]).
 final class KeptLog implements LogRetention.Log {
     private static final String DESCRIPTION_FILE = "task.json";
     private static final String PACKED_FILE = "log.zip";
     private static final int BLOCK_BYTES = 4096;
-    /// Nobody appends to a kept log.
+    /// A placeholder for the append buffer of [LogFile], because nothing appends to a retained log.
     private static final LogLines UNUSED_BUFFER = new LogLines();
 
+    /// The content of `task.json`: the removed task, the log's settings and the time of removal.
     record Description(KeptTask task, LogPlan plan, Instant removedAt) {}
 
     private final Path directory;
@@ -42,7 +44,8 @@ final class KeptLog implements LogRetention.Log {
         this.removedAt = description.removedAt();
     }
 
-    /// The files of a log in the directory of its container, or in a kept one.
+    /// Returns the log files and the forwarding position file in a container's directory or a retained log's
+    /// directory.
     static List<Path> filesIn(Path directory) throws IOException {
         String name = directory.getFileName() + "-json.log";
         return Directories.listIfPresent(directory).stream()
@@ -65,7 +68,7 @@ final class KeptLog implements LogRetention.Log {
         Files.write(directory.resolve(DESCRIPTION_FILE), Codec.JSON.write(description));
     }
 
-    /// A plan's attributes may be large, so it is read for each use.
+    /// Reads a retained log's `task.json`. Not cached, because the log's attributes may be large.
     ///
     /// @return empty if the directory is unfinished or deleted
     static Optional<Description> readDescription(Path directory) throws IOException {
@@ -99,7 +102,8 @@ final class KeptLog implements LogRetention.Log {
         return removedAt;
     }
 
-    /// 0 before [#measureDiskUsage], so that a log pushes no others out before it is packed.
+    /// Returns the log's disk usage. Returns 0 before [#measureDiskUsage], so that a log evicts no other log
+    /// before being packed.
     @Override
     public long bytes() {
         return bytes;
@@ -113,7 +117,7 @@ final class KeptLog implements LogRetention.Log {
         bytes = blocks * BLOCK_BYTES;
     }
 
-    /// Whether [#pack] has nothing left to do.
+    /// Returns whether the log has its final form on disk, so that [#pack] has nothing left to do.
     boolean isSettled() {
         return isSettled;
     }
@@ -122,7 +126,10 @@ final class KeptLog implements LogRetention.Log {
         return Files.exists(directory.resolve(PACKED_FILE));
     }
 
-    /// The plain files stay while somebody reads them, and if they fit into one block anyway.
+    /// Compresses the log into one zip file, and deletes the plain files unless a reader is active. A log that
+    /// fits into one disk block stays plain.
+    ///
+    /// @param bytesMax the size from which older lines are dropped
     void pack(long bytesMax) throws IOException {
         List<Path> plain = filesIn(directory);
         if (!isPacked()) {

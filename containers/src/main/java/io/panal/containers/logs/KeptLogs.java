@@ -38,13 +38,15 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// The logs of this host's removed tasks. A removal only links files; one thread packs and deletes them later.
+/// Retains the logs of this host's removed tasks. A removal only creates hard links; a background thread later
+/// compresses the logs and enforces the retention limits.
 public final class KeptLogs implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(KeptLogs.class.getName());
     private static final Duration TIDY_INTERVAL = Duration.ofSeconds(15);
-    /// Tasks often go in groups, which packing must not slow down.
+    /// The delay before logs are packed, so that packing does not slow down the removal of a group of tasks.
     private static final Duration TIDY_DELAY = Duration.ofSeconds(2);
-    /// A disk is full with less than this, if that is also less than a twentieth of it.
+    /// The free space below which retained logs are deleted. On a small disk, a twentieth of the capacity applies
+    /// instead.
     private static final long FREE_BYTES_MIN = 1 << 30;
     private static final long FREE_INODES_MIN = 1000;
 
@@ -56,20 +58,26 @@ public final class KeptLogs implements AutoCloseable {
     private final ReentrantLock addLock = new ReentrantLock();
     private final Semaphore changed = new Semaphore(0);
     private final Thread thread = LastingThreads.platform("kept-logs").unstarted(this::run);
-    /// Empty until the leader has spoken: the default might delete what an administrator wants to keep.
+    /// The retention limits. Empty until the leader's first orders, because the default might delete logs that an
+    /// administrator wants to keep.
     private volatile Optional<LogRetention> retention = Optional.empty();
 
+    /// Creates the store of retained logs in the data root's `kept-logs`. Reads block until [#start] has loaded
+    /// the logs.
     public KeptLogs(ContainersSettings settings, Forwarders forwarders) {
         this.root = settings.data().resolve("kept-logs");
         this.settings = settings;
         this.forwarders = forwarders;
     }
 
+    /// Starts the thread that loads, compresses and expires the retained logs.
     public void start() {
         thread.start();
     }
 
-    /// @param ordered empty to go on as before
+    /// Applies the retention limits that the leader has ordered.
+    ///
+    /// @param ordered the new limits; empty to keep the current limits, or else the default
     public void updateRetention(Optional<LogRetention> ordered) {
         Optional<LogRetention> next = Optional.of(ordered.orElse(retention.orElse(LogRetention.DEFAULT)));
         if (!next.equals(retention)) {
@@ -78,10 +86,10 @@ public final class KeptLogs implements AutoCloseable {
         }
     }
 
-    /// Keeps the closed log of a container if it is a task's. Safe to repeat. Never fails, because a removal
+    /// Retains the closed log of a container that belongs to a task. Idempotent. Never fails, because a removal
     /// must work on a full disk.
     ///
-    /// @return whether it is kept
+    /// @return whether the log is retained
     public boolean keep(Container container) {
         Optional<KeptTask> task = KeptTask.of(container);
         if (task.isEmpty()) {
@@ -113,7 +121,7 @@ public final class KeptLogs implements AutoCloseable {
         logs.put(log.container(), log);
     }
 
-    /// Reads the kept log of a container, if there is one.
+    /// Streams the retained log of a removed container to a receiver. Does nothing if there is no such log.
     public void read(String container, LogQuery query, LogReceiver receiver) throws IOException, InterruptedException {
         loaded.await();
         KeptLog log = logs.get(container);
@@ -122,9 +130,10 @@ public final class KeptLogs implements AutoCloseable {
         }
     }
 
-    /// Reads the selected logs, the oldest first, each after its task.
+    /// Streams the logs that a query selects, oldest first, each preceded by the task's description.
     ///
-    /// @param present this host's containers: the swarm forgets a task before its container is removed
+    /// @param present this host's existing containers, because the swarm deletes a task before the container is
+    ///     removed
     public void read(KeptQuery query, List<Container> present, LogReceiver receiver)
             throws IOException, InterruptedException {
         loaded.await();
@@ -145,7 +154,7 @@ public final class KeptLogs implements AutoCloseable {
         LogQuery lines = query.lines().get();
         Map<String, TaskLog> sources = new HashMap<>();
         for (Container container : present) {
-            // A follower gets a task that has just begun from its manager's next look.
+            // A following client receives a newly started task through the manager's next poll.
             if (lines.follow() && !(container.state() instanceof ContainerState.Exited)) {
                 continue;
             }
@@ -167,10 +176,13 @@ public final class KeptLogs implements AutoCloseable {
         send(newest, lines, receiver);
     }
 
+    /// Reads one task's log, from either a retained log or an existing container.
     private interface TaskLogReader {
+        /// Streams the lines that the query selects to the receiver.
         void read(LogQuery query, LogReceiver receiver) throws IOException;
     }
 
+    /// A task together with the reader of the task's log.
     private record TaskLog(KeptTask task, TaskLogReader reader) {}
 
     private void readPresent(Container container, LogQuery query, LogReceiver receiver) throws IOException {
@@ -184,6 +196,7 @@ public final class KeptLogs implements AutoCloseable {
         new LogReader(KeptLog.file(settings.directory(container.id()), plan), query, receiver).read();
     }
 
+    /// Streams several logs, oldest first, and applies the query's `tail` to all logs together.
     private static void send(PriorityQueue<TaskLog> newest, LogQuery query, LogReceiver receiver) throws IOException {
         List<Map.Entry<TaskLog, Long>> tails = new ArrayList<>();
         var missing = new AtomicLong(query.tail());
@@ -203,7 +216,7 @@ public final class KeptLogs implements AutoCloseable {
         }
     }
 
-    /// Deletes all logs, so that the next swarm of this host cannot read them.
+    /// Deletes all retained logs, so that no later swarm of this host can read the logs.
     public void clear() throws IOException {
         try (var _ = HeldLock.lock(addLock)) {
             logs.values().forEach(this::delete);
@@ -241,7 +254,8 @@ public final class KeptLogs implements AutoCloseable {
         }
     }
 
-    /// Packs for a limited time, so that the limits also hold while logs arrive faster than that.
+    /// Compresses new logs, and deletes the logs beyond the retention limits. Compression has a time limit, so
+    /// that the limits also hold while logs arrive faster.
     private void packAndEvict() throws IOException {
         Optional<LogRetention> known = retention;
         boolean mayPack = known.isPresent() && bytesToFree() == 0;
@@ -261,7 +275,8 @@ public final class KeptLogs implements AutoCloseable {
         }
     }
 
-    /// A lack of inodes counts as a block each.
+    /// Returns the bytes that the disk lacks for the minimum free space; 0 if there is enough. Each missing inode
+    /// counts as one block.
     private long bytesToFree() throws IOException {
         DiskSpace disk = DiskSpace.of(settings.data());
         long inodes = Math.min(FREE_INODES_MIN, disk.inodes() / 20) - disk.freeInodes();
@@ -274,11 +289,13 @@ public final class KeptLogs implements AutoCloseable {
         attempt(log::delete);
     }
 
+    /// A maintenance action on retained logs, whose I/O failure is only logged.
     private interface Step {
+        /// Performs the maintenance action on the retained logs.
         void run() throws IOException;
     }
 
-    /// One log's failure must not keep the others from being deleted.
+    /// Runs a step and logs an I/O failure, so that one log's failure does not prevent the deletion of other logs.
     private static void attempt(Step step) {
         try {
             step.run();

@@ -5,19 +5,20 @@ import io.panal.core.model.Task;
 import java.util.List;
 import java.util.Optional;
 
-/// Selects kept logs of a node.
+/// A manager's query for the logs of removed tasks that a node retains.
 ///
-/// @param names ids or names of services, or ids of tasks; empty for all
-/// @param except the tasks that the manager still lists, and reads one by one
-/// @param lines its `tail` counts over all selected logs together; if empty, the node only names one task of each
-///     service and stack
+/// @param names the IDs or names of services, or the IDs of tasks; empty for all
+/// @param except the tasks to skip, which the manager still lists and reads individually
+/// @param lines the selection of lines, whose `tail` counts over all logs together; if empty, the node only names
+///     one task of each service and stack
 public record KeptQuery(List<String> names, List<Id<Task>> except, Optional<LogQuery> lines) {
     public KeptQuery {
         names = List.copyOf(names);
         except = List.copyOf(except);
     }
 
-    /// Only a search goes by names: anybody may name a service as another's id.
+    /// Returns whether the query matches a task. Service names match only in a search without lines, because
+    /// anybody may use another service's ID as a name.
     public boolean selects(KeptTask task) {
         return names.isEmpty()
                 || names.contains(task.service().value())

@@ -16,9 +16,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// What stays known of a task while its log is kept. It may come from a hostile node.
+/// The metadata of a removed task whose log is retained. Untrusted, because a compromised node may send the
+/// record.
 ///
-/// @param slot 0 if it had none
+/// @param slot the task's slot; 0 if there was none
 public record KeptTask(
         Id<Task> id, Id<Service> service, String serviceName, String stack, int slot, Instant endedAt, int exitCode) {
     private static final Pattern ID = Pattern.compile("[\\w-]{1,64}");
@@ -33,7 +34,7 @@ public record KeptTask(
         stack = stack.length() > NAME_CHARACTERS_MAX ? "" : stack;
     }
 
-    /// Empty unless the container belongs to a task.
+    /// Returns the task metadata of a container; empty unless the container belongs to a task.
     static Optional<KeptTask> of(Container container) {
         Map<String, String> labels = container.plan().labels();
         Optional<ContainerState.Exited> end =
@@ -57,9 +58,10 @@ public record KeptTask(
         return parts.length == 3 && parts[1].matches("[0-9]{1,9}") ? Integer.parseInt(parts[1]) : 0;
     }
 
-    /// Rights follow the stack. An administrator may have moved the service to another.
+    /// Returns whether a user may see this task's log. Rights follow the service's current stack, which an
+    /// administrator may have changed.
     ///
-    /// @param user empty for an administrator
+    /// @param user the user; empty for an administrator
     public boolean isVisible(Optional<User> user, View view) {
         String present = view.services()
                 .find(service)
@@ -68,7 +70,7 @@ public record KeptTask(
         return user.isEmpty() || user.get().rights().canView(present);
     }
 
-    /// The part of a task's JSON that is still known.
+    /// Returns the known fields of the removed task, as the Engine API's task JSON.
     public byte[] json(Id<Node> node) {
         return Codec.JSON.write(Map.of(
                 "ID", id,

@@ -23,28 +23,29 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// The log of one container: a current file in the form of [LogLines], and older ones with the suffixes `.1`, `.2`
-/// and so on. If the plan says so, the older ones become [CompressedFiles].
+/// Writes and rotates one container's log: a current file in the format of [LogLines], and rotated files with the
+/// suffixes `.1`, `.2` and so on, optionally as [CompressedFiles].
 ///
-/// One thread appends. Any number of threads read and follow.
+/// One thread appends. Any number of threads may read and follow.
 public final class LogFile implements Closeable {
     private static final System.Logger LOG = System.getLogger(LogFile.class.getName());
     private static final int BUFFERED_BYTES_MAX = 256 << 10;
     private static final Set<StandardOpenOption> OVERWRITE_OPTIONS =
             Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING);
 
-    /// Longer lines are split, as in Docker.
+    /// Limits the length of a log line. Longer lines are split, as in Docker.
     static final int LINE_BYTES_MAX = 16 << 10;
 
-    /// One file of the log, open for reading.
+    /// One current or rotated file of the log, open for reading.
     ///
-    /// @param generation increases with each new file, so that a reader finds the next one
+    /// @param generation the file's sequence number, which increases with each rotation, so that a reader finds
+    ///     the next file
     record Part(long generation, FileChannel channel) {}
 
-    /// One file of the log as it is on the disk.
+    /// An open log file as stored on disk, which may still need decompression.
     private record StoredFile(long generation, FileChannel channel, boolean isCompressed) {}
 
-    /// The bytes of a stream after its last line end.
+    /// Buffers the bytes of stdout or stderr that follow the last newline.
     private static final class PartialLine {
         byte[] bytes = new byte[0];
         int length;
@@ -69,12 +70,14 @@ public final class LogFile implements Closeable {
     private long size;
     private long generation;
     private boolean ended = true;
-    /// Whether the compressing thread may change the log's files.
+    /// Indicates that the compression thread may change the log's files.
     private boolean mayCompress;
-    /// Whether the log waits for that thread.
+    /// Indicates that this log is queued for the compression thread.
     private boolean isCompressionQueued;
 
-    /// @param lines buffer of the appending thread, which may also use it for other logs
+    /// Creates the log for a path, without opening a file.
+    ///
+    /// @param lines the appending thread's buffer, which other logs may share
     public LogFile(Path path, LogPlan plan, LogLines lines) {
         this.path = path;
         this.lines = lines;
@@ -85,7 +88,7 @@ public final class LogFile implements Closeable {
         }
     }
 
-    /// Call this when the container starts. Only then do readers wait for new lines.
+    /// Marks the log as live, so that following readers wait for new lines. Call this when the container starts.
     public void begin() {
         try (var _ = HeldLock.lock(lock)) {
             ended = false;
@@ -93,14 +96,14 @@ public final class LogFile implements Closeable {
         }
     }
 
-    /// Whether no more lines follow before the next [#begin].
+    /// Returns whether the log is closed, so that no lines follow before the next [#begin].
     boolean isEnded() {
         try (var _ = HeldLock.lock(lock)) {
             return ended;
         }
     }
 
-    /// Ends the log until the next [#begin]. Readers that follow it return.
+    /// Writes incomplete lines, and closes the log until the next [#begin]. Following readers return.
     @Override
     public void close() throws IOException {
         lock.lock();
@@ -120,14 +123,15 @@ public final class LogFile implements Closeable {
         }
     }
 
-    /// Gives up a compression that has not finished. After this and [#close], the files can be deleted.
+    /// Cancels the compression of rotated files. After this call and [#close], the files may be deleted.
     public void stopCompressing() {
         try (var _ = HeldLock.lock(lock)) {
             mayCompress = false;
         }
     }
 
-    /// Appends a stream's output.
+    /// Appends a chunk of stdout or stderr as timestamped lines, and buffers an incomplete last line. Does nothing
+    /// if logging is disabled.
     public void append(LogStream stream, byte[] bytes, int length) throws IOException {
         if (!plan.kept()) {
             return;
@@ -221,7 +225,7 @@ public final class LogFile implements Closeable {
         return open;
     }
 
-    /// Whether the file ends within a line, as after a power cut.
+    /// Returns whether the file ends in the middle of a line, as after a power failure.
     private boolean isTorn() throws IOException {
         if (size == 0) {
             return false;
@@ -257,8 +261,8 @@ public final class LogFile implements Closeable {
         }
     }
 
-    /// Compresses one older file, and then lets other logs take their turn. After a failure the file stays as it
-    /// is, and the next rotation tries again.
+    /// Compresses one rotated file, and then yields the thread to other logs. After a failure the file stays
+    /// uncompressed, and the next rotation retries.
     private void compressOne() {
         Path partial = path.resolveSibling("compressing.tmp");
         try {
@@ -276,6 +280,7 @@ public final class LogFile implements Closeable {
         }
     }
 
+    /// The input and output files of a rotated log file's compression in progress.
     private record Compression(long generation, FileChannel plain, FileChannel out) {}
 
     private Optional<Compression> beginCompression(Path partial) throws IOException {
@@ -296,7 +301,8 @@ public final class LogFile implements Closeable {
         }
     }
 
-    /// Rotations may have renamed or deleted the file meanwhile.
+    /// Replaces a rotated file with the compressed copy, allowing for rotations that have renamed or deleted the
+    /// file meanwhile.
     private void endCompression(long ofGeneration, Path partial) throws IOException {
         try (var _ = HeldLock.lock(lock)) {
             long age = generation - ofGeneration;
@@ -314,11 +320,12 @@ public final class LogFile implements Closeable {
         return CompressedFiles.compressedPath(rotatedPath(age));
     }
 
+    /// Returns the path of the file that was rotated `age` times; 0 is the current file.
     private Path rotatedPath(long age) {
         return age == 0 ? path : path.resolveSibling(path.getFileName() + "." + age);
     }
 
-    /// All current files of the log, oldest first. The caller closes them.
+    /// Opens all files of the log for reading, oldest first. The caller must close the files.
     List<Part> openParts() throws IOException {
         var stored = new ArrayList<StoredFile>();
         var parts = new ArrayList<Part>();
@@ -347,19 +354,19 @@ public final class LogFile implements Closeable {
         }
     }
 
-    /// The path of the current file.
+    /// Returns the path of the current log file, to which lines are appended.
     Path path() {
         return path;
     }
 
-    /// Returns fewer bytes at the file's end.
+    /// Reads up to `length` bytes at a file position; fewer at the end of the file.
     static byte[] bytesAt(FileChannel file, long position, int length) throws IOException {
         var bytes = ByteBuffer.allocate(Math.clamp(file.size() - position, 0, length));
         while (bytes.hasRemaining() && file.read(bytes, position + bytes.position()) > 0) {}
         return bytes.array();
     }
 
-    /// The index of the next line end, or else the length.
+    /// Returns the index of the next newline, or the array's length if there is none.
     static int lineEnd(byte[] bytes, int from) {
         int at = from;
         while (at < bytes.length && bytes[at] != '\n') {
@@ -368,7 +375,8 @@ public final class LogFile implements Closeable {
         return at;
     }
 
-    /// After a crash, a file may be there in both forms. They have the same lines.
+    /// Opens the plain or else the compressed log file of a generation. After a crash both files may exist, with
+    /// the same lines.
     private Optional<StoredFile> openStoredFile(long ofGeneration) throws IOException {
         long age = generation - ofGeneration;
         for (Path file : List.of(rotatedPath(age), compressedPath(age))) {
@@ -379,7 +387,7 @@ public final class LogFile implements Closeable {
         return Optional.empty();
     }
 
-    /// Call this without the lock, because it may take long.
+    /// Returns a stored log file as plain text. Call this without the lock, because decompression may be slow.
     private Part decompressIfNeeded(StoredFile file) throws IOException {
         return new Part(
                 file.generation(),
@@ -388,11 +396,11 @@ public final class LogFile implements Closeable {
                         : file.channel());
     }
 
-    /// Waits until there is something to read after a position.
+    /// Blocks until the log has data after a position, or has ended.
     ///
     /// @param part the newest part that the caller has read; empty if there was none
-    /// @param position the end of what it has read
-    /// @return the same part if it has grown, or the next one; empty at the log's end
+    /// @param position the offset up to which the caller has read
+    /// @return the same part if grown, or else the next part; empty at the log's end
     Optional<Part> awaitMore(Optional<Part> part, long position) throws IOException, InterruptedException {
         Optional<StoredFile> following;
         try (var _ = HeldLock.lockInterruptibly(lock)) {

@@ -22,9 +22,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// Forwards a container's lines to a receiver. It reads them from the log, so the container never waits, and it
-/// stores its position after each line, so the receiver gets all of them even if it or the daemon is away for a
-/// while.
+/// Forwards one container's log to a receiver. Reads from the log file, so the container never waits. Stores the
+/// position after each line, so no line is lost while the receiver or the daemon is briefly down.
 final class LogForwarding {
     private static final System.Logger LOG = System.getLogger(LogForwarding.class.getName());
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
@@ -34,19 +33,21 @@ final class LogForwarding {
     final LogPlan.Forwarding plan;
     final LogFile log;
 
-    /// For how long the present line has been waiting.
+    /// The time for which the current line has waited for delivery; empty between lines.
     volatile Optional<Stopwatch> lineWaitTime = Optional.empty();
     volatile Optional<String> failure = Optional.empty();
     volatile int localPort;
-    /// Whether lines have gone into a connection whose other end is silent.
+    /// Indicates that lines were written to a TCP connection whose peer no longer acknowledges packets.
     volatile boolean isConnectionStalled;
-    /// Set it to end the work between two lines.
+    /// Stops the forwarding before the next line, when set by another thread.
     volatile boolean isStopped;
 
     private final Consumer<String> onLinesLost;
     private final LogParser parser = new LogParser();
 
-    /// @param onLinesLost receives the reason whenever lines are lost
+    /// Creates the forwarder of one log, without connecting.
+    ///
+    /// @param onLinesLost the callback for the reason whenever lines are lost
     LogForwarding(LogPlan.Forwarding plan, LogFile log, Consumer<String> onLinesLost) {
         this.plan = plan;
         this.log = log;
@@ -57,13 +58,14 @@ final class LogForwarding {
         return log.path().resolveSibling(LogPosition.FILE);
     }
 
-    /// An empty file may follow others that are not sent yet.
+    /// Returns whether the whole log has been forwarded or is deleted. An empty current file does not count as
+    /// done, because rotated files may be unsent.
     boolean isDone() throws IOException {
         LogPosition end = LogPosition.endOf(log);
         return !Files.exists(log.path()) || (end.offset() > 0 && end.equals(LogPosition.read(positionFile(log))));
     }
 
-    /// Returns at the log's end.
+    /// Forwards lines from the stored position on, and blocks until the log ends or the forwarding is stopped.
     void run() throws IOException, InterruptedException {
         LogPosition stored = LogPosition.read(positionFile(log));
         Optional<Part> part = openStartingPart(stored);
@@ -95,7 +97,8 @@ final class LogForwarding {
         }
     }
 
-    /// The file that has a position, or else the oldest.
+    /// Opens the log file that contains the stored position. If rotation has deleted that file, reports the loss
+    /// and opens the oldest file.
     private Optional<Part> openStartingPart(LogPosition stored) throws IOException {
         List<Part> parts = log.openParts();
         try {
@@ -115,9 +118,14 @@ final class LogForwarding {
         }
     }
 
+    /// A byte range of one log file that is to be forwarded.
+    ///
+    /// @param fileChecksum the checksum of the first line, which identifies the file
     private record Range(FileChannel file, long fileChecksum, long start, long end) {}
 
-    /// @return the offset after the last whole line
+    /// Forwards the complete lines in a byte range, and stores the position after each line.
+    ///
+    /// @return the offset after the last complete line
     private long send(Range range, Receiver receiver, RandomAccessFile position) throws IOException {
         long offset = range.start();
         for (int length = CHUNK_BYTES; ; ) {
@@ -139,7 +147,8 @@ final class LogForwarding {
         }
     }
 
-    /// A full disk must not end the forwarding; the next daemon then repeats lines.
+    /// Stores the forwarding position, and ignores failures: a full disk must not stop the forwarding. The next
+    /// daemon then resends some lines.
     private static void store(LogPosition next, RandomAccessFile file) {
         try {
             file.seek(0);
@@ -155,6 +164,7 @@ final class LogForwarding {
         return new Receiver.Line(stream == LogStream.STDERR, time, withoutNewline);
     }
 
+    /// Sends one line, and retries every second until the line is delivered or the forwarding is stopped.
     private void deliver(Receiver receiver, Receiver.Line line) throws IOException {
         lineWaitTime = Optional.of(Stopwatch.start());
         while (!isStopped) {

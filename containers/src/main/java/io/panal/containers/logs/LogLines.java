@@ -10,11 +10,11 @@ import java.util.Arrays;
 import java.util.TreeMap;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Writes lines in the form of Docker's `json-file`:
+/// Encodes log lines in the format of Docker's `json-file`:
 /// `{"log":"text\n","stream":"stdout","time":"2026-01-02T03:04:05.000000006Z"}`.
 ///
-/// It uses no JSON library for speed: a container may print hundreds of thousands of lines per second. An instance
-/// is a buffer, and not safe for concurrent use.
+/// Uses no JSON library, for speed: a container may print hundreds of thousands of lines per second. An instance
+/// is a buffer, and is not thread-safe.
 public final class LogLines {
     static final byte[] HEAD = ascii("{\"log\":\"");
     static final byte[] STDOUT = ascii("\",\"stream\":\"stdout\",\"time\":\"");
@@ -39,15 +39,15 @@ public final class LogLines {
         return text.getBytes(StandardCharsets.US_ASCII);
     }
 
-    /// Empties the buffer.
+    /// Empties the buffer, and sets the attributes of the following lines.
     ///
-    /// @param lineAttributes attributes of the following lines, in the form of [#attributes]
+    /// @param lineAttributes the attributes as encoded by [#attributes]
     void clear(byte[] lineAttributes) {
         length = 0;
         attributes = lineAttributes;
     }
 
-    /// The attributes in the form that lines contain: `,"attrs":{...}`.
+    /// Encodes a log's attributes as the JSON fragment `,"attrs":{...}`; no bytes if there are no attributes.
     static byte[] attributes(LogPlan plan) {
         return plan.attributes()
                 .map(named -> ",\"attrs\":" + JsonMapper.shared().writeValueAsString(new TreeMap<>(named)))
@@ -63,7 +63,7 @@ public final class LogLines {
         return ByteBuffer.wrap(buffer, 0, length);
     }
 
-    /// Appends one line.
+    /// Encodes the bytes from `start` to `end` as one JSON log line in the buffer. Invalid UTF-8 is replaced.
     void add(LogStream stream, Instant time, byte[] text, int start, int end) {
         int most = HEAD.length
                 + (end - start) * LONGEST_ESCAPE
@@ -147,7 +147,7 @@ public final class LogLines {
         }
     }
 
-    /// Length of the UTF-8 sequence at a position; zero if it is invalid.
+    /// Returns the length of the multi-byte UTF-8 sequence at a position; zero if the sequence is invalid.
     private static int utf8SequenceLength(byte[] text, int at, int end) {
         int first = text[at] & 0xff;
         int size;

@@ -6,8 +6,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;
 
-/// Reads the lines that [LogLines] wrote. Not safe for concurrent use, because it remembers the second of the last
-/// line.
+/// Parses the JSON log lines that [LogLines] has written. Not thread-safe, because the last timestamp's second is
+/// cached.
 final class LogParser {
     private static final int SECOND_LENGTH = 19;
     private static final byte[] END = {'"', '}'};
@@ -15,9 +15,10 @@ final class LogParser {
     private byte[] second = new byte[SECOND_LENGTH];
     private long epochSecond;
 
-    /// Reads one line. Skips a line that a crash has left incomplete.
+    /// Parses one JSON log line for a receiver, and skips a line that a crash has left incomplete.
     ///
-    /// @param line the line from its first brace, without its line end; the text overwrites it
+    /// @param line the buffer with the line, from the opening brace and without the newline; overwritten with the
+    ///     decoded text
     void parse(byte[] line, int start, int end, LogReceiver receiver) throws IOException {
         int at = start + LogLines.HEAD.length;
         if (end - at < LogLines.STDOUT.length + LogLines.TIME_LENGTH
@@ -51,7 +52,7 @@ final class LogParser {
         receiver.onLine(stream, parseTime(line, time), ByteBuffer.wrap(line, start, out - start));
     }
 
-    /// Most lines have the same second as the previous one.
+    /// Parses a line's timestamp. Caches the seconds, which most lines share with the previous line.
     private Instant parseTime(byte[] line, int at) {
         if (!Arrays.equals(line, at, at + SECOND_LENGTH, second, 0, SECOND_LENGTH)) {
             second = Arrays.copyOfRange(line, at, at + SECOND_LENGTH);

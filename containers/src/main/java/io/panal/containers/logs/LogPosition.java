@@ -8,10 +8,11 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.zip.CRC32;
 
-/// How far a log has been forwarded. Rotation renames files and clocks go back, so a file is known by its first
-/// line, which has a time in nanoseconds.
+/// The position up to which a log has been forwarded. Rotation renames files and clocks can jump back, so a file
+/// is identified by the first line, which has a timestamp in nanoseconds.
 ///
-/// @param file a checksum of that line; 0 for the log's beginning
+/// @param file the checksum of that line; 0 for the log's beginning
+/// @param offset the byte offset in the file
 record LogPosition(long file, long offset) {
     static final String FILE = "forwarded";
     static final LogPosition BEGINNING = new LogPosition(0, 0);
@@ -33,7 +34,7 @@ record LogPosition(long file, long offset) {
         }
     }
 
-    /// After a power cut, the file may be empty.
+    /// Reads a stored forwarding position. An empty file, as after a power failure, means the log's beginning.
     static LogPosition read(Path path) throws IOException {
         var bytes = ByteBuffer.wrap(Files.readAllBytes(path));
         return bytes.remaining() < 2 * Long.BYTES ? BEGINNING : new LogPosition(bytes.getLong(), bytes.getLong());

@@ -3,25 +3,25 @@ package io.panal.containers.logs;
 import java.time.Instant;
 import java.util.Optional;
 
-/// Selects lines of a container's log.
+/// Selects lines of a container's log, like the options of `docker logs`.
 ///
-/// @param since only lines at or after this time
-/// @param until only lines before this time; following ends there
-/// @param tail only so many lines from the end of the log; negative for all
-/// @param follow whether to continue with new lines until the container ends
+/// @param since the earliest time, inclusive
+/// @param until the latest time, exclusive; following ends there
+/// @param tail the number of lines from the end of the log; negative for all
+/// @param follow whether to continue with new lines until the container exits
 public record LogQuery(
         boolean stdout, boolean stderr, Optional<Instant> since, Optional<Instant> until, long tail, boolean follow) {
-    /// The whole log up to now.
+    /// Returns the query for all existing lines of stdout and stderr.
     public static LogQuery all() {
         return new LogQuery(true, true, Optional.empty(), Optional.empty(), -1, false);
     }
 
-    /// The whole log, and new lines until the container ends.
+    /// Returns the query for all existing lines, and for new lines until the container exits.
     public static LogQuery followAll() {
         return new LogQuery(true, true, Optional.empty(), Optional.empty(), -1, true);
     }
 
-    /// So many lines from the end of a log that has ended.
+    /// Returns a copy that selects the given number of last lines, without following.
     LogQuery withTail(long lines) {
         return new LogQuery(stdout, stderr, since, until, lines, false);
     }

@@ -11,11 +11,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/// Reads a log for one caller. Only one thread may use it.
+/// Streams the lines that a query selects from a container's log files to one receiver. Not thread-safe.
 public final class LogReader {
     private static final int CHUNK_BYTES = 64 << 10;
 
-    /// Ends the reading after the last selected line.
+    /// Ends the reading at the first line that is not before the query's `until`.
     private static final class UntilReachedException extends IOException {
         private static final long serialVersionUID = 1L;
     }
@@ -27,16 +27,17 @@ public final class LogReader {
     private byte[] buffer = new byte[CHUNK_BYTES];
     private int bufferedBytes;
 
+    /// Creates a reader for one query of a log. No file is opened before [#read].
     public LogReader(LogFile file, LogQuery query, LogReceiver receiver) {
         this.file = file;
         this.query = query;
         this.receiver = receiver;
     }
 
-    /// Returns at the log's end.
+    /// Sends the selected lines to the receiver, and blocks until the log's end.
     ///
     /// @throws InterruptedIOException if the thread is interrupted
-    /// @throws IOException also at the end of a followed log, if rotation deleted files before they were read
+    /// @throws IOException also at the end of a followed log, if rotation has deleted unread files
     public void read() throws IOException {
         var parts = file.openParts();
         try {
@@ -57,7 +58,7 @@ public final class LogReader {
         }
     }
 
-    /// The position in a part, for a `start` that counts the bytes of all parts.
+    /// Converts a byte offset over all log files to the offset within one file.
     private static long offsetInPart(Part part, List<Part> parts, long start) throws IOException {
         long before = 0;
         for (var other : parts) {
@@ -69,7 +70,7 @@ public final class LogReader {
         return Math.max(0, Math.min(start - before, part.channel().size()));
     }
 
-    /// The position of the first selected line by `tail`, in bytes over all parts.
+    /// Returns the offset of the first line that `tail` selects, in bytes over all log files.
     private long findTailStart(List<Part> parts) throws IOException {
         long end = 0;
         for (var part : parts) {
@@ -129,7 +130,7 @@ public final class LogReader {
         }
     }
 
-    /// Reads to the current end of the file.
+    /// Sends the selected lines from an offset up to the file's current end.
     ///
     /// @return the position after the last byte
     private long read(FileChannel channel, long from) throws IOException {

@@ -7,19 +7,20 @@ import java.time.Instant;
 /// Receives lines of a log, oldest first.
 @FunctionalInterface
 public interface LogReceiver {
-    /// @param text includes the line end, if there is one; lines of more than 16 KiB arrive in pieces. Only valid
-    ///     during the call
+    /// Handles one log line. Lines of more than 16 KiB arrive in pieces.
+    ///
+    /// @param text the line with the newline, if any; valid only during the call
     /// @throws IOException to stop reading
     void onLine(LogStream stream, Instant time, ByteBuffer text) throws IOException;
 
-    /// The attributes of all following lines, if the log has any and its reader does not know them.
+    /// Receives the attributes of all following lines, if the log has attributes that are unknown to the caller.
     ///
-    /// @param details the details, as from [io.panal.containers.plan.LogPlan#details]
+    /// @param details the encoded attributes, as from [io.panal.containers.plan.LogPlan#details]
     default void onAttributes(String details) throws IOException {}
 
-    /// The following attributes and lines are those of this removed task.
+    /// Marks the start of a removed task's log, to which the following attributes and lines belong.
     default void onTask(KeptTask task) throws IOException {}
 
-    /// The next line may take a while: a receiver that collects lines passes them on now.
+    /// Flushes the lines that this receiver has buffered, because the next line may take a while.
     default void flushLines() throws IOException {}
 }

@@ -1,6 +1,6 @@
 package io.panal.containers.logs;
 
-/// The output that a line was written to.
+/// The stream to which a log line was written: stdout or stderr.
 public enum LogStream {
     STDOUT,
     STDERR

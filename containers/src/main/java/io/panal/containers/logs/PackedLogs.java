@@ -12,16 +12,16 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
 
-/// A log that has ended, as a zip file of small pieces of whole lines. The newest piece comes first and is called
-/// `0`, so the last lines cost the same however long the log is.
+/// Stores a finished log as a zip file of small chunks of whole lines. The newest chunk comes first and is named
+/// `0`, so reading the tail costs the same for any log length.
 final class PackedLogs {
     private static final int CHUNK_BYTES = 256 << 10;
 
     private PackedLogs() {}
 
-    /// Returns when the file is on the disk.
+    /// Compresses a log into a zip file, and fsyncs the file.
     ///
-    /// @param bytesMax older pieces are left out once the file has this size
+    /// @param bytesMax the file size from which older chunks are omitted
     static void write(LogFile log, Path target, long bytesMax) throws IOException {
         List<LogFile.Part> parts = log.openParts();
         try (var file = new FileOutputStream(target.toFile());

@@ -3,11 +3,11 @@ package io.panal.containers.plan;
 import java.time.Instant;
 import java.util.Optional;
 
-/// A container and its current state.
+/// An immutable snapshot of a container's configuration and state.
 ///
-/// @param image digest of the manifest that the container was created from, even if the image's name now refers to
-///     another
-/// @param health empty without a health check, and before the first start
+/// @param image the digest of the manifest from which the container was created, even if the image's name has
+///     moved since
+/// @param health the health status; empty without a health check, and before the first start
 public record Container(
         ContainerPlan plan,
         String image,
@@ -15,11 +15,12 @@ public record Container(
         ContainerState state,
         Optional<Health> health,
         RestartCount restarts) {
+    /// Returns the full container ID: 64 hexadecimal digits.
     public String id() {
         return plan.id();
     }
 
-    /// Whether it runs a task of the swarm.
+    /// Returns whether the container runs a swarm task.
     public boolean isOfTask() {
         return plan.origin().task().isPresent();
     }

@@ -9,15 +9,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Default settings for containers, and the devices and runtimes that users can choose on this host.
+/// The daemon's default settings for containers, and the devices and runtimes available on this host.
 ///
-/// @param log driver and options; the options also apply to containers that name the same driver
-/// @param ulimits a container's own ulimits take precedence
-/// @param sharedMemoryBytes size of `/dev/shm`
-/// @param flags see [Flags]
-/// @param resolvers a file in the form of `resolv.conf`, usually the host's own
-/// @param deviceDirectories directories with descriptions of vendors' devices; later ones take precedence
-/// @param runtimes see [Runtimes]
+/// @param log the default log driver and options; the options also apply to containers that name the same driver
+/// @param ulimits the default ulimits, which a container's own ulimits override
+/// @param sharedMemoryBytes the size of `/dev/shm`
+/// @param resolvers a file in the format of `resolv.conf`, by default the host's file
+/// @param deviceDirectories the directories with CDI files; later directories take precedence
 public record ContainerDefaults(
         LogDriverOptions log,
         List<ContainerLimits.Ulimit> ulimits,
@@ -28,11 +26,13 @@ public record ContainerDefaults(
         Runtimes runtimes) {
     private static final String DEFAULT_DRIVER = "json-file";
 
+    /// The daemon's defaults for `--init` and `no-new-privileges`.
+    ///
     /// @param init whether containers run an init process
-    /// @param noNewPrivileges whether set-user-id programs gain no privileges
+    /// @param noNewPrivileges whether setuid programs gain no privileges
     public record Flags(boolean init, boolean noNewPrivileges) {}
 
-    /// Docker's defaults.
+    /// The container settings of an unconfigured daemon, which follow Docker's defaults.
     public static final ContainerDefaults DEFAULT = new ContainerDefaults(
             new LogDriverOptions("", Map.of()),
             List.of(),
@@ -47,17 +47,19 @@ public record ContainerDefaults(
         deviceDirectories = List.copyOf(deviceDirectories);
     }
 
-    /// The same defaults with other devices and runtimes to choose from.
+    /// Returns a copy with other CDI directories and runtimes.
     public ContainerDefaults withDevicesAndRuntimes(List<Path> devices, Runtimes programs) {
         return new ContainerDefaults(log, ulimits, sharedMemoryBytes, flags, resolvers, devices, programs);
     }
 
-    /// Merges configured name servers into a file in the form of `resolv.conf`, and returns its text.
+    /// Returns the content of a `resolv.conf` file with the configured name servers, search domains and options
+    /// merged in.
     public static String resolvers(NamesPlan configured, Path file) throws IOException {
         return HostFiles.renderResolvConf(configured, Files.exists(file) ? Files.readAllLines(file) : List.of());
     }
 
-    /// Completes the log options that a container asks for.
+    /// Adds the default driver and options to a container's log settings. Settings for another driver stay
+    /// unchanged.
     public LogDriverOptions applyLogDefaults(LogDriverOptions requested) {
         String driver = requested.driver().isEmpty() ? log.driver() : requested.driver();
         String defaultDriver = log.driver().isEmpty() ? DEFAULT_DRIVER : log.driver();
@@ -69,9 +71,9 @@ public record ContainerDefaults(
         return new LogDriverOptions(driver, options);
     }
 
-    /// Completes the limits that a container asks for.
+    /// Adds the default ulimits and `/dev/shm` size to a container's requested limits.
     ///
-    /// @param hasSharedMemory whether the container sets the size of `/dev/shm` itself
+    /// @param hasSharedMemory whether the request sets the size of `/dev/shm`
     public ContainerLimits applyLimitDefaults(ContainerLimits requested, boolean hasSharedMemory) {
         List<ContainerLimits.Ulimit> all = new ArrayList<>(requested.ulimits());
         ulimits.stream()

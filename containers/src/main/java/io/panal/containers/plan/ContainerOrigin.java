@@ -12,17 +12,19 @@ import java.util.Objects;
 import java.util.Optional;
 import tools.jackson.databind.node.JsonNodeFactory;
 
-/// Who asked for a container, and the create request with its later changes.
+/// The owner of a container, and the Engine API create request with all later updates.
 ///
-/// @param networks a user's settings for each network, by its name; the daemon attaches other owners' containers itself
-/// @param chosenPorts all bindings with the host's ports of the last start; empty if the request leaves none open
+/// @param networks the user's endpoint settings by network name; the daemon attaches other owners' containers
+///     directly
+/// @param chosenPorts all port bindings with the host ports of the last start; empty if the request leaves no port
+///     to choose
 public record ContainerOrigin(
         Owner owner,
         ContainerConfig config,
         HostConfig hostConfig,
         Map<String, EndpointConfig> networks,
         Optional<Map<String, List<HostConfig.PortBinding>>> chosenPorts) {
-    /// A user's request without any option.
+    /// The origin of a container that a user has created without any option.
     public static final ContainerOrigin PLAIN = new ContainerOrigin(
             new Owner.User(),
             HostRequests.readTrustedPart(JsonNodeFactory.instance.objectNode(), ContainerConfig.class),
@@ -34,13 +36,13 @@ public record ContainerOrigin(
         networks = Collections.unmodifiableMap(new LinkedHashMap<>(networks));
     }
 
-    /// The origin of a container that has not started yet.
+    /// Creates the origin of a container that has not started yet, and so has no chosen host ports.
     public ContainerOrigin(
             Owner owner, ContainerConfig config, HostConfig hostConfig, Map<String, EndpointConfig> networks) {
         this(owner, config, hostConfig, networks, Optional.empty());
     }
 
-    /// Empty unless the container runs a task.
+    /// Returns the swarm task that owns the container; empty for any other owner.
     public Optional<Owner.OfTask> task() {
         return owner instanceof Owner.OfTask task ? Optional.of(task) : Optional.empty();
     }

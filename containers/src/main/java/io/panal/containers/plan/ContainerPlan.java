@@ -3,12 +3,11 @@ package io.panal.containers.plan;
 import java.util.List;
 import java.util.Map;
 
-/// Everything that is decided about a container before it is created. containerd stores it in the container's
-/// record.
+/// The complete configuration from which a container is created, stored in containerd's container record.
 ///
-/// @param id 64 hexadecimal digits
-/// @param name unique on this host, without a leading slash
-/// @param image name of the image in containerd
+/// @param id the container ID, 64 hexadecimal digits
+/// @param name the name without a leading slash, unique on this host
+/// @param image the name of the image in containerd
 /// @param labels the labels of the request and of the image
 public record ContainerPlan(
         String id,
@@ -27,7 +26,7 @@ public record ContainerPlan(
         labels = Map.copyOf(labels);
     }
 
-    /// A container that runs its image's command with default settings.
+    /// Creates the plan of a container that runs the image's command with default settings.
     public static ContainerPlan of(String id, String name, String image) {
         return new ContainerPlan(
                 id,
@@ -40,26 +39,32 @@ public record ContainerPlan(
                 ContainerOrigin.PLAIN);
     }
 
+    /// Returns a copy of the plan with another container name.
     public ContainerPlan withName(String other) {
         return new ContainerPlan(id, other, image, process, host, mounts, labels, origin);
     }
 
+    /// Returns a copy of the plan with other settings for the main process.
     public ContainerPlan withProcess(ProcessPlan other) {
         return new ContainerPlan(id, name, image, other, host, mounts, labels, origin);
     }
 
+    /// Returns a copy of the plan with other host settings, such as network, limits and privileges.
     public ContainerPlan withHost(HostPlan other) {
         return new ContainerPlan(id, name, image, process, other, mounts, labels, origin);
     }
 
+    /// Returns a copy of the plan whose mounts are replaced by the given list.
     public ContainerPlan withMounts(List<MountPlan> others) {
         return new ContainerPlan(id, name, image, process, host, others, labels, origin);
     }
 
+    /// Returns a copy of the plan whose labels are replaced by the given map.
     public ContainerPlan withLabels(Map<String, String> others) {
         return new ContainerPlan(id, name, image, process, host, mounts, others, origin);
     }
 
+    /// Returns a copy of the plan with another owner and create request.
     public ContainerPlan withOrigin(ContainerOrigin other) {
         return new ContainerPlan(id, name, image, process, host, mounts, labels, other);
     }

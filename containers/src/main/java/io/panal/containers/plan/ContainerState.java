@@ -5,7 +5,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.time.Instant;
 import java.util.Optional;
 
-/// The state of a container.
+/// The lifecycle state of a container: created, running or exited.
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind")
 @JsonSubTypes({
     @JsonSubTypes.Type(value = ContainerState.Created.class, name = "created"),
@@ -13,25 +13,26 @@ import java.util.Optional;
     @JsonSubTypes.Type(value = ContainerState.Exited.class, name = "exited")
 })
 public sealed interface ContainerState {
-    /// The container was never started, or its start failed.
+    /// The container was never started, or the first start failed.
     ///
-    /// @param code 0, or Docker's code for a failed start: 126 or 127 if the command cannot be run, 128 otherwise
-    /// @param error why the start failed; empty if there was none
+    /// @param code the exit code: 0, or after a failed start Docker's 126 or 127 for a command that cannot run,
+    ///     otherwise 128
+    /// @param error the reason for the failed start; empty without a failure
     record Created(int code, String error) implements ContainerState {}
 
-    /// The container has a process.
+    /// The container has a process, which may be paused.
     ///
-    /// @param pid the id of the first process, as the host sees it
+    /// @param pid the host PID of the main process
     record Running(Instant startedAt, int pid, boolean paused) implements ContainerState {}
 
-    /// The container's process has ended.
+    /// The container's process has exited.
     ///
-    /// @param code the exit code; 128 plus the signal if a signal ended it; 255 if no daemon saw the end. After a
+    /// @param code the exit code; 128 plus the number of a fatal signal; 255 if no daemon saw the exit; after a
     ///     failed restart, Docker's code for that failure
-    /// @param outOfMemory whether the kernel killed a process in the container because memory ran out
+    /// @param outOfMemory whether the kernel's OOM killer killed a process in the container
     /// @param asked whether a user has stopped or killed the container
-    /// @param error why the last restart failed, if one did
-    /// @param withHost whether the host has ended it, by a shutdown or a loss of power
+    /// @param error the reason why the last restart failed, if any
+    /// @param withHost whether a host shutdown or power loss ended the container
     record Exited(
             Instant startedAt,
             Instant finishedAt,
@@ -41,23 +42,24 @@ public sealed interface ContainerState {
             Optional<String> error,
             boolean withHost)
             implements ContainerState {
-        /// The state after a failed restart.
+        /// Returns a copy with the exit code and the error message of a failed restart.
         public Exited withFailedStart(int exitCode, String message) {
             return new Exited(startedAt, finishedAt, exitCode, false, asked, Optional.of(message), false);
         }
 
-        /// The state after a user has stopped a container that waited for its restart.
+        /// Returns a copy marked as stopped by a user, for a container that was waiting for a restart.
         public Exited withUserStop() {
             return new Exited(startedAt, finishedAt, code, outOfMemory, true, error, withHost);
         }
 
-        /// The state after a new daemon has decided to start the container, even if a user had stopped it.
+        /// Returns a copy no longer marked as stopped by a user, after a new daemon has decided to start the
+        /// container.
         public Exited withoutUserStop() {
             return new Exited(startedAt, finishedAt, code, outOfMemory, false, error, withHost);
         }
     }
 
-    /// Whether the container has a process.
+    /// Returns whether the container has a process, even if paused.
     default boolean isRunning() {
         return this instanceof Running;
     }

@@ -6,66 +6,74 @@ import java.io.IOException;
 import java.util.Objects;
 import java.util.regex.Pattern;
 
-/// A request about a container or image that failed. The message is for users.
+/// Signals a failed operation on a container or image. The message is for users.
 public final class ContainersException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    /// How runc and the shim say that `clone` has failed; a dump of Go's stacks may follow.
+    /// Matches the messages with which runc and the shim report a failed `clone`. A dump of Go's stacks may
+    /// follow.
     private static final Pattern PROCESS_LIMIT_PATTERN = Pattern.compile(
             "(?i)pthread_create failed|failed to create new OS thread|(fork|spawn|clone)[^\\n]{0,200}resource temporarily unavailable");
 
-    /// The kind of failure.
+    /// The category of a failed container or image operation.
     public enum Reason {
         /// The container, image or blob does not exist.
         MISSING,
-        /// It already exists, or its state does not allow the request.
+        /// The object already exists, or the object's state does not allow the request.
         CONFLICT,
-        /// The request is invalid.
+        /// The request has an invalid argument.
         INVALID,
-        /// containerd does not respond; the request may succeed later.
+        /// A temporary failure, because containerd does not respond; a retry may succeed.
         UNAVAILABLE,
-        /// containerd or the runtime failed.
+        /// An internal failure of containerd or the runtime.
         FAILED
     }
 
     private final Reason reason;
 
+    /// Creates an exception with a failure category and a message for users.
     public ContainersException(Reason reason, String message) {
         super(message);
         this.reason = reason;
     }
 
+    /// Converts a gRPC error from containerd to a failure category and a message for users.
     public ContainersException(StatusRuntimeException cause) {
         super(Crun.toRuncMessage(messageOf(cause.getStatus())), cause);
         this.reason = reasonOf(cause.getStatus().getCode());
     }
 
+    /// Creates the exception for a request with an invalid argument.
     public static ContainersException invalid(String message) {
         return new ContainersException(Reason.INVALID, message);
     }
 
+    /// Creates the exception for a container, image or blob that does not exist.
     public static ContainersException missing(String message) {
         return new ContainersException(Reason.MISSING, message);
     }
 
+    /// Creates the exception for a request that conflicts with an existing object or state.
     public static ContainersException conflict(String message) {
         return new ContainersException(Reason.CONFLICT, message);
     }
 
+    /// Creates the exception for a general failure, such as an error of containerd or the runtime.
     public static ContainersException failure(String message) {
         return new ContainersException(Reason.FAILED, message);
     }
 
-    /// The same kind of failure, with its context in front of the message.
+    /// Returns an exception of the same category, with the context prefixed to the message.
     public ContainersException withContext(String context) {
         return new ContainersException(reason, context + ": " + text());
     }
 
-    /// The reason, for users.
+    /// Returns the error message for users, which is never null.
     public String text() {
         return Objects.requireNonNullElse(getMessage(), reason.toString());
     }
 
+    /// Returns the failure's category, such as missing, conflict or invalid.
     public Reason reason() {
         return reason;
     }

@@ -10,11 +10,13 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// crun starts containers and health checks in about half of runc's time.
+/// Adapts the OCI runtime crun as a replacement for runc. crun starts containers and health checks in about half
+/// the time.
 public final class Crun {
     static final String NAME = "crun";
 
-    /// docs/decisions/starting-many-tasks.md lists the advisories.
+    /// The oldest minor version of crun 1.x without known container escapes.
+    /// `docs/decisions/starting-many-tasks.md` lists the advisories.
     private static final int OLDEST_SAFE_MINOR = 27;
 
     private static final Pattern VERSION = Pattern.compile("crun version ([0-9]{1,4})\\.([0-9]{1,4})");
@@ -22,7 +24,8 @@ public final class Crun {
             Pattern.compile("executable file `(.*)` not found( in \\$PATH)?: No such file or directory");
     private static final Path HYBRID_CGROUP_V2_MOUNT = Path.of("/sys/fs/cgroup/unified");
 
-    /// A shared shim's working directory may be gone, and the shell would complain into a container's output.
+    /// The wrapper script that hides a hybrid host's cgroup v2 mount from crun. Changes to `/`, because a shared
+    /// shim's working directory may be gone, and the shell's warning would appear in a container's output.
     private static final String HIDE_CGROUP_V2_SCRIPT = """
             #!/usr/bin/env -S unshare --mount --propagation unchanged --wd / /bin/sh
             mount -n --make-rslave /sys/fs/cgroup && umount -n -l /sys/fs/cgroup/unified && exec 'CRUN' "$@"
@@ -36,7 +39,7 @@ public final class Crun {
                 .start()
                 .getInputStream()) {
             Matcher version = VERSION.matcher(new String(out.readAllBytes(), UTF_8));
-            // A next major version may have dropped control groups of version 1.
+            // A later major version may have dropped cgroup v1.
             return version.lookingAt()
                     && version.group(1).equals("1")
                     && Integer.parseInt(version.group(2)) >= OLDEST_SAFE_MINOR;
@@ -45,10 +48,10 @@ public final class Crun {
         }
     }
 
-    /// The program that a shim calls for a runtime. crun refuses a host with both versions of control groups, so
-    /// there a script hides the second from it.
+    /// Returns the executable that the shim calls for a runtime. crun rejects a host with both cgroup v1 and v2,
+    /// so there a generated script hides v2.
     ///
-    /// @param data the daemon's data root, because `/run` may forbid programs
+    /// @param data the daemon's data root, which holds the script because `/run` may be mounted noexec
     public static synchronized String command(Runtimes.Program runtime, Path data) throws ContainersException {
         if (!runtime.stateDirectoryName().equals(NAME) || !Files.exists(HYBRID_CGROUP_V2_MOUNT.resolve("cgroup.controllers"))) {
             return runtime.path();
@@ -66,14 +69,14 @@ public final class Crun {
         }
     }
 
-    /// Whether a start has failed because this crun was built without the system call for the option `rro`. It
-    /// lists the option all the same (`findings/crun-lists-rro-that-its-build-lacks.sh`).
+    /// Returns whether a start has failed because crun was built without the system call for the mount option
+    /// `rro`. Such a build still lists the option (`findings/crun-lists-rro-that-its-build-lacks.sh`).
     public static boolean lacksRecursiveReadOnly(ContainersException failed) {
         return failed.text()
                 .matches("(?s)[^`]*OCI runtime create failed: mount_setattr `.*`: Function not implemented.*");
     }
 
-    /// Clients choose the exit codes 126 and 127 by runc's words.
+    /// Rewrites crun's error messages in runc's wording, from which clients derive the exit codes 126 and 127.
     static String toRuncMessage(String failure) {
         if (!failure.contains("OCI runtime")) {
             return failure;

@@ -2,17 +2,17 @@ package io.panal.containers.plan;
 
 import java.util.Optional;
 
-/// Limits that are rarely used. Zero and empty values leave the kernel's defaults.
+/// The rarely used resource limits of a container. Zero and empty values keep the kernel's defaults.
 ///
-/// @param cpuShares weight against other containers when CPU time is scarce; the kernel's default is 1024
+/// @param cpuShares the relative weight when CPU time is scarce; the kernel's default is 1024
 /// @param periodMicros the period in which the CPU limit applies; the default is 100,000
-/// @param cpus cores that the container may use, such as `0-2,4`
-/// @param memoryNodes NUMA nodes whose memory it may use, in the form of `cpus`
-/// @param swapBytes memory and swap together; zero allows as much swap as memory, -1 any amount
-/// @param reservedBytes the amount that the kernel reduces it to when the host's memory is scarce
-/// @param swappiness 0 to 100; only with control groups of version 1
-/// @param diskWeight weight against other containers for disk access, 10 to 1000
-/// @param endures whether it waits for memory instead of being killed when memory runs out; only with version 1
+/// @param cpus the allowed cores, such as `0-2,4`
+/// @param memoryNodes the allowed NUMA nodes, in the format of `cpus`
+/// @param swapBytes the limit of memory plus swap; zero allows as much swap as memory, -1 any amount
+/// @param reservedBytes the soft limit to which the kernel shrinks the container when the host's memory is scarce
+/// @param swappiness a value from 0 to 100; cgroup v1 only
+/// @param endures whether the OOM killer is disabled, so that the container waits for memory; cgroup v1 only
+/// @param diskWeight the relative weight for block I/O, 10 to 1000
 public record ExtraLimits(
         long cpuShares,
         long periodMicros,
@@ -23,12 +23,13 @@ public record ExtraLimits(
         Optional<Long> swappiness,
         boolean endures,
         Optional<Integer> diskWeight) {
-    /// The kernel's defaults.
+    /// Returns limits that keep all of the kernel's defaults.
     public static ExtraLimits none() {
         return new ExtraLimits(0, 0, "", "", 0, 0, Optional.empty(), false, Optional.empty());
     }
 
-    /// The same limits with the settings that can only be chosen when a container is created.
+    /// Returns a copy with the swappiness and the OOM killer setting, which can be chosen only when a container is
+    /// created.
     public ExtraLimits withCreationSettings(Optional<Long> otherSwappiness, boolean disablesOomKiller) {
         return new ExtraLimits(
                 cpuShares,
@@ -42,7 +43,7 @@ public record ExtraLimits(
                 diskWeight);
     }
 
-    /// These limits where they are set, otherwise those of `previous`.
+    /// Returns these limits with each unset value taken from the previous limits.
     public ExtraLimits withFallback(ExtraLimits previous) {
         return new ExtraLimits(
                 cpuShares == 0 ? previous.cpuShares : cpuShares,

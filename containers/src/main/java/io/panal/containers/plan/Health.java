@@ -6,35 +6,37 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/// The result of a container's health checks.
+/// A container's health status with the latest health check results.
 ///
-/// @param failingStreak number of failures in a row, without those of the start period
+/// @param failingStreak the number of consecutive failures, not counting the start period
 /// @param log the last five probes, oldest first
 public record Health(Status status, int failingStreak, List<Probe> log) {
     private static final int PROBES_MAX = 5;
 
     public static final Health INITIAL = new Health(Status.STARTING, 0, List.of());
 
+    /// The health status of a container, as Docker reports the status.
     public enum Status {
-        /// No probe has succeeded yet, and not too many have failed.
+        /// No probe has succeeded yet, and the failures have not reached the retry limit.
         STARTING,
         HEALTHY,
         UNHEALTHY;
 
-        /// The status as Docker writes it.
+        /// Returns the status in Docker's lower-case spelling, such as `healthy`.
         public String apiName() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
 
-    /// One run of the health check.
+    /// The result of one health check run.
     ///
-    /// @param code the exit code; -1 if the probe could not be run or took too long
-    /// @param output the command's output, or why the probe failed
+    /// @param code the exit code; -1 if the probe could not run or timed out
+    /// @param output the command's output, or the reason for the failure
     public record Probe(Instant start, Instant end, int code, String output) {
         private static final int SUMMARY_CHARACTERS_MAX = 500;
 
-        /// The output as one line. Of a long one it keeps the end, where programs print their errors.
+        /// Returns the probe's output as one line. Keeps the last 500 characters of long output, where
+        /// programs print errors.
         public String summary() {
             String line = Printable.line(output).strip().replaceAll(" +", " ");
             if (line.isEmpty()) {
@@ -49,7 +51,8 @@ public record Health(Status status, int failingStreak, List<Probe> log) {
         log = List.copyOf(log);
     }
 
-    /// The health after another probe. Failures in the start period do not count until a probe has succeeded.
+    /// Returns the health after another probe. Failures in the start period do not count until a probe has
+    /// succeeded.
     ///
     /// @param isStartPeriod whether the probe began in the start period
     public Health withProbe(Probe probe, HealthPlan plan, boolean isStartPeriod) {

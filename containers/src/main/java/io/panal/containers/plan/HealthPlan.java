@@ -6,16 +6,15 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The definition of a container's health check. Zero means Docker's default.
+/// The definition of a container's health check. Zero means the default of dockerd 28.
 ///
-/// The defaults are those of dockerd 28: 30 s, 30 s, 0 s, 5 s and 3, in the order of the parameters.
-///
-/// @param test `CMD` and words, or `CMD-SHELL` and a line; `NONE` disables the check; if empty, the image's
-/// @param interval between two probes
-/// @param timeout after which a probe has failed
-/// @param startPeriod time after the start in which failures do not count
-/// @param startInterval between two probes in the start period
-/// @param retries number of failures in a row after which the container is unhealthy
+/// @param test the command: `CMD` with arguments, or `CMD-SHELL` with a line; `NONE` disables the check; empty for
+///     the image's command
+/// @param interval the time between probes, by default 30 s
+/// @param timeout the time after which a probe fails, by default 30 s
+/// @param startPeriod the time after the start in which failures do not count, by default 0 s
+/// @param startInterval the time between probes in the start period, by default 5 s
+/// @param retries the consecutive failures that make the container unhealthy, by default 3
 public record HealthPlan(
         List<String> test,
         Duration interval,
@@ -28,7 +27,7 @@ public record HealthPlan(
     private static final Duration DEFAULT_START_INTERVAL = Duration.ofSeconds(5);
     private static final int DEFAULT_RETRIES = 3;
 
-    /// Uses the image's health check.
+    /// The empty definition, which inherits the image's health check.
     public static final HealthPlan OF_IMAGE =
             new HealthPlan(List.of(), Duration.ZERO, Duration.ZERO, Duration.ZERO, Duration.ZERO, 0);
 
@@ -36,7 +35,7 @@ public record HealthPlan(
         test = List.copyOf(test);
     }
 
-    /// Replaces the missing values of this definition by those of another.
+    /// Returns this health check with each unset value taken from another definition.
     public HealthPlan withFallback(HealthPlan other) {
         return new HealthPlan(
                 test.isEmpty() ? other.test : test,
@@ -51,12 +50,12 @@ public record HealthPlan(
         return value.isZero() ? defaultValue : value;
     }
 
-    /// Whether there is a command to run.
+    /// Returns whether the health check has a command and is not disabled by `NONE`.
     public boolean isEnabled() {
         return test.size() > 1 && !test.getFirst().equals("NONE");
     }
 
-    /// The command; the program comes first.
+    /// Returns the health check's program and arguments. `CMD-SHELL` becomes `/bin/sh -c`.
     public List<String> command() {
         var words = test.subList(1, test.size());
         if (!test.getFirst().equals("CMD-SHELL")) {
@@ -67,6 +66,7 @@ public record HealthPlan(
         return shell;
     }
 
+    /// Returns the timeout of one probe; 30 s if unset.
     public Duration effectiveTimeout() {
         return orDefault(timeout, DEFAULT_TIMEOUT);
     }
@@ -75,24 +75,25 @@ public record HealthPlan(
         return retries == 0 ? DEFAULT_RETRIES : retries;
     }
 
-    /// The time until the next probe.
+    /// Returns the time until the next probe: the start interval for a starting container in the start period,
+    /// otherwise the regular interval.
     ///
-    /// @param isStartPeriod whether the container is still in its start period
+    /// @param isStartPeriod whether the container is still in the start period
     public Duration nextProbeDelay(Health health, boolean isStartPeriod) {
         return health.status() == Health.Status.STARTING && isStartPeriod
                 ? orDefault(startInterval, DEFAULT_START_INTERVAL)
                 : orDefault(interval, DEFAULT_INTERVAL);
     }
 
-    /// The time until the next probe of a task that has been starting for so long.
+    /// Returns the time until a starting task's next extra probe: a fifth of the task's age, from 150 ms to 5 s.
     public static Duration earlyProbeDelay(Duration age) {
         return Duration.ofMillis(Math.clamp(age.toMillis() / 5, 150, DEFAULT_START_INTERVAL.toMillis()));
     }
 
-    /// The end of the container's start period.
+    /// Returns the deadline at which a container's start period ends.
     ///
-    /// @param startedAt the start by the host's clock. The clock may have been changed since, so at most a whole
-    ///     period is left
+    /// @param startedAt the start by the wall clock; the clock may have been set back, so at most one whole period
+    ///     remains
     public Deadline startPeriod(Instant startedAt, Instant now) {
         Duration left = startPeriod.minus(Duration.between(startedAt, now));
         return Deadline.after(left.compareTo(startPeriod) < 0 ? left : startPeriod);

@@ -8,14 +8,16 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Converts a client's requests for devices of the host into the form of a container's plan.
+/// Validates the device settings of a create request, and converts the settings for the container's plan.
 public final class HostDevices {
     private static final Pattern RULE = Pattern.compile("([acb]) ([0-9]{1,9}|\\*):([0-9]{1,9}|\\*) ([rwm]{1,3})");
     private static final Pattern ACCESS = Pattern.compile("[rwm]{1,3}");
 
     private HostDevices() {}
 
-    /// @throws ContainersException if a device is not an absolute path with an access of r, w and m
+    /// Validates the `--device` mappings. The target defaults to the host path, and the access to `rwm`.
+    ///
+    /// @throws ContainersException if a host path is not absolute, or the access has letters other than r, w and m
     public static List<IsolationPlan.Device> parseDevices(List<HostConfig.Device> requestedDevices) throws ContainersException {
         List<IsolationPlan.Device> devices = new ArrayList<>();
         for (HostConfig.Device device : requestedDevices) {
@@ -34,6 +36,8 @@ public final class HostDevices {
         return devices;
     }
 
+    /// Parses the values of `--device-cgroup-rule`.
+    ///
     /// @throws ContainersException if a rule does not have the form `c 10:200 rwm`
     public static List<IsolationPlan.DeviceRule> parseCgroupRules(List<String> requestedRules) throws ContainersException {
         List<IsolationPlan.DeviceRule> rules = new ArrayList<>();
@@ -52,7 +56,7 @@ public final class HostDevices {
         return text.equals("*") ? Optional.empty() : Optional.of(Long.parseLong(text));
     }
 
-    /// The requests for devices that vendors describe (CDI); empty if there are none.
+    /// Converts the Engine API's device requests to CDI requests; empty if there are none.
     public static Optional<List<CdiRequest>> toCdiRequests(List<HostConfig.DeviceRequest> requests) {
         return requests.isEmpty()
                 ? Optional.empty()

@@ -15,13 +15,13 @@ import java.util.stream.Collectors;
 /// Writes a container's `/etc/hosts`, `/etc/hostname` and `/etc/resolv.conf`, which are in the container's
 /// directory.
 public final class HostFiles {
-    /// Names of the files, both in the container's directory and in its `/etc`.
+    /// The names of the generated files, both in the container's directory on the host and in `/etc`.
     public static final List<String> NAMES = List.of("resolv.conf", "hostname", "hosts");
 
-    /// Address of the daemon's DNS server, for tasks and for containers on networks with names.
+    /// The address of the daemon's DNS server, for tasks and for containers on networks with name resolution.
     private static final String EMBEDDED_DNS_ADDRESS = "127.0.0.11";
 
-    /// `--dns-search .` disables all search domains, including those of the host.
+    /// The value of `--dns-search` that disables all search domains, including the host's.
     private static final List<String> NO_SEARCH = List.of(".");
 
     private static final String RESOLV_CONF = "resolv.conf";
@@ -38,9 +38,10 @@ public final class HostFiles {
 
     private HostFiles() {}
 
-    /// Writes the files in place. They are mounted, so the container would not see new files.
+    /// Writes a container's `hosts`, `hostname` and `resolv.conf` in place, because the bind mounts would not show
+    /// replaced files.
     ///
-    /// @param host a file in the form of `resolv.conf`, which provides what the plan does not define
+    /// @param host a file in the format of `resolv.conf`, with the defaults for settings that the plan omits
     public static void write(Path directory, HostPlan plan, Path host) throws IOException {
         writeNames(directory, plan);
         Path file = directory.resolve(RESOLV_CONF);
@@ -53,8 +54,8 @@ public final class HostFiles {
         }
     }
 
-    /// Writes the files again before a start, because a power failure may have emptied them. A `resolv.conf` that
-    /// still has content stays, because its user may have edited it.
+    /// Rewrites a container's host files before a start, because a power failure may have emptied the files. Keeps
+    /// a `resolv.conf` that has content, which the user may have edited.
     public static void repair(Path directory, HostPlan plan, Path host) throws IOException {
         writeNames(directory, plan);
         Path file = directory.resolve(RESOLV_CONF);
@@ -83,7 +84,8 @@ public final class HostFiles {
         }
     }
 
-    /// Returns whether a file has exactly this text. Checks the size first, because a container may have filled it.
+    /// Returns whether a file contains exactly this string. Compares the size first, because a container may have
+    /// made the file huge.
     public static boolean hasContent(Path file, String text) throws IOException {
         byte[] expected = text.getBytes(StandardCharsets.UTF_8);
         return Files.exists(file)
@@ -91,7 +93,8 @@ public final class HostFiles {
                 && Arrays.equals(Files.readAllBytes(file), expected);
     }
 
-    /// Containers in the host's network also know the names of the host's file.
+    /// Returns the content of a container's `/etc/hosts`. A container on the host network also gets the host's
+    /// entries.
     private static String renderHosts(HostPlan plan) throws IOException {
         boolean isOnHost = plan.network() instanceof NetworkPlan.Host && Files.exists(HOST_HOSTS);
         List<String> lines = new ArrayList<>(
@@ -101,13 +104,16 @@ public final class HostFiles {
         return joinLines(lines);
     }
 
-    /// The host's file provides what the plan does not define, unless the plan uses the daemon's DNS server.
+    /// Returns the content of a container's `resolv.conf`. The host's file supplies the defaults, unless the plan
+    /// uses the daemon's DNS server.
     private static String renderResolvConf(NamesPlan plan, Path host) throws IOException {
         boolean isWhole = plan.nameservers().contains(EMBEDDED_DNS_ADDRESS) || !Files.exists(host);
         return renderResolvConf(plan, isWhole ? List.of() : Files.readAllLines(host));
     }
 
-    /// @param host lines of the host's file
+    /// Returns a `resolv.conf` in which the plan's name servers, search domains and options replace the host's.
+    ///
+    /// @param host the lines of the host's file
     static String renderResolvConf(NamesPlan plan, List<String> host) {
         List<String> lines = new ArrayList<>(host);
         if (!plan.nameservers().isEmpty()) {

@@ -2,13 +2,12 @@ package io.panal.containers.plan;
 
 import java.util.Optional;
 
-/// How a container is connected to its host: names, network, privileges, limits and log.
+/// The host-related settings of a container: names, network, privileges, limits and logging.
 ///
-/// @param names its own name, and how it resolves others
+/// @param names the host name and DNS settings
 /// @param init whether an init process runs the command, reaps orphans and forwards signals (`docker run --init`)
-/// @param isolation changes to Docker's default isolation
-/// @param health the user's changes to the image's health check; after the container was created, the complete
-///     health check
+/// @param health the user's changes to the image's health check; after the creation, the complete health check
+/// @param isolation the changes to Docker's default isolation
 public record HostPlan(
         NamesPlan names,
         NetworkPlan network,
@@ -18,9 +17,9 @@ public record HostPlan(
         boolean init,
         Optional<HealthPlan> health,
         IsolationPlan isolation) {
-    /// Default privileges, no limits, and no network except loopback.
+    /// Returns host settings with default privileges, no limits, and no network except loopback.
     ///
-    /// @param id the id of the container; its first 12 digits are the host name, as in Docker
+    /// @param id the container ID, whose first 12 digits become the host name, as in Docker
     public static HostPlan standard(String id) {
         return new HostPlan(
                 NamesPlan.of(id.substring(0, 12)),
@@ -33,26 +32,32 @@ public record HostPlan(
                 IsolationPlan.standard());
     }
 
+    /// Returns a copy with another host name and DNS configuration.
     public HostPlan withNames(NamesPlan other) {
         return new HostPlan(other, network, security, limits, log, init, health, isolation);
     }
 
+    /// Returns a copy with another network namespace.
     public HostPlan withNetwork(NetworkPlan other) {
         return new HostPlan(names, other, security, limits, log, init, health, isolation);
     }
 
+    /// Returns a copy with other privileges and capabilities.
     public HostPlan withSecurity(SecurityPlan other) {
         return new HostPlan(names, network, other, limits, log, init, health, isolation);
     }
 
+    /// Returns a copy with other resource limits.
     public HostPlan withLimits(ContainerLimits other) {
         return new HostPlan(names, network, security, other, log, init, health, isolation);
     }
 
+    /// Returns a copy with another health check definition.
     public HostPlan withHealthCheck(Optional<HealthPlan> other) {
         return new HostPlan(names, network, security, limits, log, init, other, isolation);
     }
 
+    /// Returns a copy with other isolation settings, such as seccomp, namespaces and devices.
     public HostPlan withIsolation(IsolationPlan other) {
         return new HostPlan(names, network, security, limits, log, init, health, other);
     }

@@ -7,18 +7,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Changes to Docker's default isolation of a container. Empty values mean the default.
+/// The changes to Docker's default isolation of a container. Empty values mean the default.
 ///
-/// @param seccomp a profile in Docker's JSON form; it also applies to privileged containers
-/// @param appArmor name of a profile that the host has loaded; `unconfined` for none
-/// @param paths hidden and read-only files of the kernel
-/// @param namespaces the namespaces that it shares
-/// @param parentGroup absolute path of the parent of its control group
-/// @param devices devices of the host that it gets
-/// @param rules access to further devices
-/// @param further settings that are rarely used
-/// @param killScore a score from -1000, which protects it when memory runs out, to 1000, which makes the kernel
-///     kill it first
+/// @param seccomp a profile in Docker's JSON format, which also applies to privileged containers
+/// @param appArmor the name of a profile that the host has loaded; `unconfined` for none
+/// @param paths the masked and read-only kernel paths
+/// @param namespaces the shared namespaces
+/// @param parentGroup the absolute path of the parent cgroup
+/// @param devices the host devices to add
+/// @param rules the access rules for further devices
+/// @param killScore the OOM score adjustment, from -1000 (protected) to 1000 (killed first)
+/// @param further the rarely used settings
 public record IsolationPlan(
         Optional<String> seccomp,
         Optional<String> appArmor,
@@ -29,17 +28,16 @@ public record IsolationPlan(
         List<DeviceRule> rules,
         int killScore,
         Optional<ExtraSettings> further) {
-    /// Name that disables AppArmor for a container.
+    /// The profile name that disables AppArmor for a container.
     public static final String UNCONFINED = "unconfined";
 
-    /// Which namespaces a container shares. By default it has its own.
+    /// The namespaces that a container shares. By default all are private.
     ///
-    /// @param ownGroups whether it sees only its own control groups; the default is yes with version 2, and no
-    ///     with version 1
-    /// @param ofHost the namespaces among `pid`, `ipc` and `uts` that it shares with the host
-    /// @param ofOthers ids of the containers whose `pid` or `ipc` namespace it shares, by namespace
-    /// @param lent whether other containers may share its `ipc` namespace
-    /// @param withoutMemory whether it has no `/dev/shm` (`--ipc none`)
+    /// @param ownGroups whether the cgroup namespace is private; by default true with cgroup v2 and false with v1
+    /// @param ofHost the namespaces among `pid`, `ipc` and `uts` that are shared with the host
+    /// @param ofOthers the ID of the container whose namespace is joined, for `pid` and `ipc`
+    /// @param lent whether other containers may join the `ipc` namespace
+    /// @param withoutMemory whether there is no `/dev/shm` (`--ipc none`)
     public record Namespaces(
             Optional<Boolean> ownGroups,
             Set<String> ofHost,
@@ -51,8 +49,10 @@ public record IsolationPlan(
         }
     }
 
-    /// @param masked paths that the container cannot see
-    /// @param readOnly paths that it cannot write to
+    /// The kernel paths that are restricted inside a container.
+    ///
+    /// @param masked the paths that the container cannot see
+    /// @param readOnly the paths that the container cannot write
     public record Paths(List<String> masked, List<String> readOnly) {
         public Paths {
             masked = List.copyOf(masked);
@@ -60,21 +60,26 @@ public record IsolationPlan(
         }
     }
 
-    /// @param source path on the host; a directory means all devices in it
-    /// @param access letters of `r`, `w` and `m`, which allows mknod(2)
+    /// A host device that is mapped into a container.
+    ///
+    /// @param source the path on the host; a directory means all contained devices
+    /// @param access the permitted letters of `r`, `w` and `m`, where `m` allows mknod(2)
     public record Device(String source, String target, String access) {}
 
-    /// A rule of the control group for devices, such as `c 10:200 rwm`.
+    /// An access rule of the devices cgroup, such as `c 10:200 rwm`.
     ///
-    /// @param type `b`, `c`, or `a` for both
-    /// @param major empty for all, as is `minor`
+    /// @param type the letter `b` for block, `c` for character, or `a` for both
+    /// @param major the major number; empty for all
+    /// @param minor the minor number; empty for all
     public record DeviceRule(char type, Optional<Long> major, Optional<Long> minor, String access) {}
 
-    /// @param annotations annotations for programs that read its runtime specification
-    /// @param rates limits for disk access
-    /// @param vendorDevices devices that vendors describe; the container gets them at each start
+    /// The rarely used runtime, device and I/O settings of a container.
+    ///
+    /// @param annotations the annotations for programs that read the OCI specification
+    /// @param rates the block I/O limits
+    /// @param vendorDevices the CDI devices, which are injected at each start
     /// @param runtime a name in [Runtimes]; empty for runc
-    /// @param writableGroups whether it may change its control groups; by default only if it is privileged
+    /// @param writableGroups whether the container may change its cgroups; by default only if privileged
     public record ExtraSettings(
             Map<String, String> annotations,
             List<DiskRate> rates,
@@ -91,13 +96,13 @@ public record IsolationPlan(
         }
     }
 
-    /// A limit for one disk.
+    /// A block I/O limit for one device.
     ///
-    /// @param limit its name in the runtime specification, such as `throttleReadBpsDevice`
+    /// @param limit the limit's name in the OCI specification, such as `throttleReadBpsDevice`
     /// @param path the path of the device
-    /// @param rate bytes or operations per second, or a weight against other containers
+    /// @param rate the bytes or operations per second, or a weight relative to other containers
     public record DiskRate(String limit, String path, long rate) {
-        /// The limit whose `rate` is a weight.
+        /// The name of the block I/O limit whose `rate` is a relative weight.
         public static final String WEIGHT = "weightDevice";
     }
 
@@ -106,29 +111,32 @@ public record IsolationPlan(
         rules = List.copyOf(rules);
     }
 
+    /// Returns whether the container has a private cgroup namespace; empty for the host's default.
     public Optional<Boolean> privateCgroupNamespace() {
         return namespaces.flatMap(Namespaces::ownGroups);
     }
 
-    /// Whether other containers may share its `/dev/shm`.
+    /// Returns whether other containers may share this container's IPC namespace and `/dev/shm`.
     public boolean isIpcShareable() {
         return namespaces.flatMap(Namespaces::lent).orElse(false);
     }
 
+    /// Returns whether the container has a `/dev/shm`, which only `--ipc none` removes.
     public boolean hasSharedMemory() {
         return !namespaces.flatMap(Namespaces::withoutMemory).orElse(false);
     }
 
-    /// Ids of the containers whose namespaces it shares, by namespace.
+    /// Returns the IDs of the containers whose namespaces this container joins, by namespace type.
     public Map<String, String> joinedNamespaces() {
         return namespaces.flatMap(Namespaces::ofOthers).orElse(Map.of());
     }
 
+    /// Returns whether the container shares the given namespace (`pid`, `ipc` or `uts`) with the host.
     public boolean usesHostNamespace(String namespace) {
         return namespaces.filter(modes -> modes.ofHost().contains(namespace)).isPresent();
     }
 
-    /// Docker's default isolation.
+    /// Returns Docker's default isolation, without any changes.
     public static IsolationPlan standard() {
         return new IsolationPlan(
                 Optional.empty(),

@@ -12,19 +12,20 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A log driver and its options, as users write them.
+/// A container's `--log-driver` and `--log-opt` values, before validation.
 ///
-/// The names are those of dockerd 28.5, as observed.
+/// The names match dockerd 28.5, as observed.
 ///
-/// @param driver json-file, local, none, or one of [Receivers]; empty for the default
+/// @param driver the driver's name: json-file, local, none, or a driver of [Receivers]; empty for the default
 public record LogDriverOptions(String driver, Map<String, String> options) {
     private static final Pattern TEMPLATE_FIELD = Pattern.compile("\\{\\{\\s*\\.([A-Za-z]+)\\s*}}");
     private static final int SHORT_ID_LENGTH = 12;
 
-    /// Options of the driver `local`. The first two need no action, because a log never delays a container.
+    /// The options of the driver `local`. `mode` and `max-buffer-size` have no effect, because logging never
+    /// blocks a container.
     private static final List<String> LOCAL_OPTIONS = List.of("mode", "max-buffer-size", "compress");
 
-    /// Options of all drivers except `local`.
+    /// The options that all log drivers except `local` accept.
     private static final List<String> COMMON_OPTIONS =
             List.of("mode", "max-buffer-size", "compress", "labels", "labels-regex", "env", "env-regex", "tag");
 
@@ -32,12 +33,13 @@ public record LogDriverOptions(String driver, Map<String, String> options) {
 
     private static final List<String> ROTATION_OPTIONS = List.of("max-size", "max-file");
 
-    /// Defaults of Docker's `local` driver. Docker's `json-file` has no limit, and fills disks.
+    /// The default log rotation, taken from Docker's `local` driver. Docker's `json-file` has no limit, and fills
+    /// disks.
     private static final Map<String, String> DEFAULT_ROTATION = Map.of("max-size", "20m", "max-file", "5");
 
-    /// The data of a container that attributes and tags are made of.
+    /// The container data from which log attributes and tags are built.
     ///
-    /// @param environment `NAME=value`
+    /// @param environment the environment variables as `NAME=value`
     public record ContainerMetadata(
             String id,
             String name,
@@ -46,7 +48,10 @@ public record LogDriverOptions(String driver, Map<String, String> options) {
             Map<String, String> labels,
             List<String> environment) {}
 
-    /// @throws ContainersException if an option is invalid; with dockerd's message if it has one
+    /// Validates the driver and options, and returns a container's settings for log rotation, attributes and
+    /// forwarding.
+    ///
+    /// @throws ContainersException if an option is invalid; with dockerd's message where dockerd has a message
     public LogPlan plan(ContainerMetadata subject) throws ContainersException {
         if (driver.equals("none")) {
             return new LogPlan(false, 0, 1);
@@ -99,7 +104,7 @@ public record LogDriverOptions(String driver, Map<String, String> options) {
                         tag == null ? subject.id().substring(0, SHORT_ID_LENGTH) : tag));
     }
 
-    /// Whether a log is rotated as without any options.
+    /// Returns whether a log has the default `max-size` and `max-file`.
     public static boolean isDefaultRotation(LogPlan plan) {
         return Sizes.parse(DEFAULT_ROTATION.getOrDefault("max-size", "")).equals(Optional.of(plan.maxBytes()))
                 && String.valueOf(plan.maxFiles()).equals(DEFAULT_ROTATION.get("max-file"));

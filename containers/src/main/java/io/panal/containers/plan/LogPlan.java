@@ -15,14 +15,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// How the output of a container is stored and forwarded.
+/// The settings for storing, rotating and forwarding a container's output.
 ///
-/// @param kept false to discard the output, as Docker's `none` driver does
-/// @param maxBytes size at which a new file begins; zero for no limit
-/// @param maxFiles number of files, including the current one; at least 1
-/// @param attributes stored with each line; empty for none
-/// @param forwarding where the lines are also sent; empty for nowhere
-/// @param compress the option of that name; empty if it was not given
+/// @param kept whether the output is stored; false for Docker's `none` driver
+/// @param maxBytes the file size that triggers a rotation; zero for no limit
+/// @param maxFiles the number of files, including the current file; at least 1
+/// @param attributes the attributes stored with each line; empty for none
+/// @param forwarding the driver that also receives the lines; empty for none
+/// @param compress the log option `compress`; empty if unset
 public record LogPlan(
         boolean kept,
         long maxBytes,
@@ -30,34 +30,35 @@ public record LogPlan(
         Optional<Map<String, String>> attributes,
         Optional<Forwarding> forwarding,
         Optional<Boolean> compress) {
-    /// A log driver that forwards lines.
+    /// The log driver and options with which a container's lines are forwarded.
     ///
-    /// @param sender how the receiver identifies the container
+    /// @param sender the metadata by which the receiver identifies the container
     public record Forwarding(String driver, Map<String, String> options, LogSource sender) {}
 
+    /// Creates log settings without attributes, forwarding or compression.
     public LogPlan(boolean kept, long maxBytes, int maxFiles) {
         this(kept, maxBytes, maxFiles, Optional.empty(), Optional.empty(), Optional.empty());
     }
 
-    /// Whether all files but the current one are compressed.
+    /// Returns whether rotated log files are compressed.
     public boolean compresses() {
         return compress.orElse(false);
     }
 
-    /// One file of unlimited size.
+    /// Returns the settings for one log file of unlimited size.
     public static LogPlan standard() {
         return new LogPlan(true, 0, 1);
     }
 
-    /// The attributes as `docker logs --details` shows them: `name=value,...`, URL-encoded.
+    /// Returns the log's attributes in the format of `docker logs --details`: `name=value,...`, URL-encoded.
     public String details() {
         return details(attributes.orElse(Map.of()));
     }
 
     /// Adds attributes to a result of [#details], which may come from another node.
     ///
-    /// @param added replace attributes of the same names
-    /// @throws IOException if the text is no such result
+    /// @param added the attributes to add, which replace attributes of the same name
+    /// @throws IOException if the string is malformed
     public static String details(String details, Map<String, String> added) throws IOException {
         Map<String, String> all = new TreeMap<>();
         try {
@@ -72,7 +73,8 @@ public record LogPlan(
         return details(all);
     }
 
-    /// The attributes by which clients tell the lines of a service's tasks apart.
+    /// Returns the log attributes with the node, service and task IDs, by which clients distinguish the lines of a
+    /// service's tasks.
     public static Map<String, String> origin(Id<Node> node, Id<Service> service, Id<Task> task) {
         return Map.of(
                 "com.docker.swarm.node.id", node.value(),
@@ -80,7 +82,7 @@ public record LogPlan(
                 "com.docker.swarm.task.id", task.value());
     }
 
-    /// Returns attributes in the form of [#details()].
+    /// Formats attributes like [#details()]: sorted, URL-encoded `name=value` pairs.
     public static String details(Map<String, String> attributes) {
         return new TreeMap<>(attributes)
                 .entrySet().stream()

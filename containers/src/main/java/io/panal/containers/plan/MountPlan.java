@@ -7,7 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/// A mount in a container.
+/// A mount in a container: a bind mount, a volume, an image or a tmpfs.
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind")
 @JsonSubTypes({
     @JsonSubTypes.Type(value = MountPlan.Bind.class, name = "bind"),
@@ -16,18 +16,18 @@ import java.util.Optional;
     @JsonSubTypes.Type(value = MountPlan.Memory.class, name = "memory")
 })
 public sealed interface MountPlan {
-    /// The absolute path in the container.
+    /// Returns the absolute path of the mount point in the container.
     String target();
 
-    /// Mounts in the order in which they must be made: those inside others follow. Docker's client sends them
-    /// in any order.
+    /// Sorts mounts by path depth, so that a nested mount follows its parent. Docker's client sends mounts in any
+    /// order.
     static List<MountPlan> outerFirst(List<MountPlan> mounts) {
         return mounts.stream()
                 .sorted(Comparator.comparingInt(mount -> Path.of(mount.target()).getNameCount()))
                 .toList();
     }
 
-    /// Whether the container cannot write to the mount.
+    /// Returns whether the container cannot write to the mount. Image mounts are always read-only.
     static boolean isReadOnly(MountPlan mount) {
         return switch (mount) {
             case Bind bind -> bind.readOnly();
@@ -37,11 +37,11 @@ public sealed interface MountPlan {
         };
     }
 
-    /// A file or directory of the host. It must exist.
+    /// A bind mount of an existing host file or directory.
     ///
-    /// @param propagation the user's choice, as mount(8) names it; empty for none
-    /// @param below how to treat file systems that are mounted below the source; empty for [Submounts#SAME]
-    /// @param overlapsDaemon whether the source contains the daemon's data root, or lies in it
+    /// @param propagation the user's propagation mode, as named by mount(8); empty for the default
+    /// @param below the treatment of submounts of the source; empty for [Submounts#SAME]
+    /// @param overlapsDaemon whether the source contains, or lies within, the daemon's data root
     record Bind(
             String source,
             String target,
@@ -50,66 +50,70 @@ public sealed interface MountPlan {
             Optional<Submounts> below,
             Optional<Boolean> overlapsDaemon)
             implements MountPlan {
+        /// Creates a bind mount outside the daemon's data root, with the default treatment of submounts.
         public Bind(String source, String target, boolean readOnly, String propagation) {
             this(source, target, readOnly, propagation, Optional.empty(), Optional.empty());
         }
 
-        /// The propagation in force. A private copy of the daemon's own mounts would keep them busy for
-        /// ever, so such a mount follows the host.
+        /// Returns the mount's propagation mode. The default is `rprivate`, or `rslave` for a source that
+        /// overlaps the data root, because a private copy would keep the daemon's mounts busy forever.
         public String effectivePropagation() {
             String defaultMode = overlapsDaemon.orElse(false) ? "rslave" : "rprivate";
             return propagation.isEmpty() ? defaultMode : propagation;
         }
 
+        /// Returns a read-only copy of this bind mount.
         public Bind asReadOnly() {
             return new Bind(source, target, true, propagation, below, overlapsDaemon);
         }
     }
 
-    /// How to treat file systems that are mounted below the source.
+    /// The treatment of file systems that are mounted below a bind mount's source.
     enum Submounts {
-        /// They are read-only if the mount is, provided that the kernel supports it (5.12 and later).
+        /// Makes the submounts of a read-only mount read-only too, if the kernel supports this (5.12 and
+        /// later).
         SAME,
-        /// They are writable, even if the mount is read-only.
+        /// Leaves submounts writable, even if the bind mount is read-only.
         WRITABLE,
-        /// They are not in the container.
+        /// Excludes submounts from the container, by a non-recursive bind mount.
         ABSENT
     }
 
-    /// A volume.
+    /// A mount of a named or anonymous volume.
     ///
     /// @param source the volume's directory on the host
     /// @param copy whether an empty volume receives the image's files at the target
-    /// @param subpath the part of the volume to mount; empty for all of it
-    /// @param anonymous whether the daemon chose its name; such a volume can be removed with its container
+    /// @param subpath the part of the volume to mount; empty for the whole volume
+    /// @param anonymous whether the daemon chose the name; such a volume can be removed with the container
     record Volume(
             String source, String target, boolean readOnly, boolean copy, Optional<String> subpath, boolean anonymous)
             implements MountPlan {
-        /// A relative path; empty for the whole volume.
+        /// Returns the relative path to mount from the volume; an empty string for the whole volume.
         public String subpathOrEmpty() {
             return subpath.orElse("");
         }
     }
 
-    /// The files of an image, read-only.
+    /// A read-only mount of an image's files.
     ///
-    /// @param name the name as the user wrote it
-    /// @param digest the digest of the manifest, or of the index that the image was pulled by
-    /// @param chain id of the topmost layer's snapshot; empty for an image without layers
-    /// @param subpath the part of the image to mount; empty for all of it
+    /// @param name the image's name as written by the user
+    /// @param digest the digest of the manifest, or of the index by which the image was pulled
+    /// @param chain the ID of the topmost layer's snapshot; empty for an image without layers
+    /// @param subpath the part of the image to mount; empty for the whole image
     record Image(String name, String digest, String chain, String target, Optional<String> subpath)
             implements MountPlan {}
 
-    /// A file system in memory (tmpfs).
+    /// A tmpfs mount, which is a file system in memory.
     ///
-    /// @param sizeBytes zero for the kernel's default
-    /// @param mode permission bits; zero for 1777
-    /// @param options the user's options, as mount(8) names them; they replace the defaults
+    /// @param sizeBytes the size limit; zero for the kernel's default
+    /// @param mode the permission bits; zero for 1777
+    /// @param options the user's mount(8) options, which replace the defaults
     record Memory(String target, long sizeBytes, int mode, List<String> options) implements MountPlan {
         public Memory {
             options = options == null ? List.of() : List.copyOf(options);
         }
 
+        /// Creates a tmpfs mount with the default mount options.
         public Memory(String target, long sizeBytes, int mode) {
             this(target, sizeBytes, mode, List.of());
         }

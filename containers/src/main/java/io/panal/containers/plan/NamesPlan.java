@@ -2,13 +2,13 @@ package io.panal.containers.plan;
 
 import java.util.List;
 
-/// A container's host name, and how it resolves other names.
+/// A container's host name, `/etc/hosts` entries and DNS settings.
 ///
-/// @param domain empty for none
-/// @param hosts lines that are added to `/etc/hosts`, `address name...`
-/// @param nameservers addresses for `/etc/resolv.conf`; if empty, those of the host
-/// @param searches search domains, in order; if empty, those of the host; `.` disables them
-/// @param options the options of the resolver, such as `ndots:0`; if empty, those of the host
+/// @param domain the domain name; empty for none
+/// @param hosts the lines to add to `/etc/hosts`, as `address name...`
+/// @param nameservers the addresses for `/etc/resolv.conf`; empty for the host's servers
+/// @param searches the search domains in order; empty for the host's domains, `.` for none
+/// @param options the resolver options, such as `ndots:0`; empty for the host's options
 public record NamesPlan(
         String hostname,
         String domain,
@@ -23,22 +23,22 @@ public record NamesPlan(
         options = List.copyOf(options);
     }
 
-    /// A host name, and the host's settings for everything else.
+    /// Creates settings with the given host name and the host's DNS configuration.
     public static NamesPlan of(String hostname) {
         return new NamesPlan(hostname, "", List.of(), List.of(), List.of(), List.of());
     }
 
-    /// The host name with its domain, if it has one.
+    /// Returns the host name followed by the domain, if any.
     public String fullyQualifiedName() {
         return domain.isEmpty() ? hostname : hostname + "." + domain;
     }
 
-    /// The same names with other lines for `/etc/hosts`.
+    /// Returns a copy with other lines for `/etc/hosts`.
     public NamesPlan withHosts(List<String> otherHosts) {
         return new NamesPlan(hostname, domain, otherHosts, nameservers, searches, options);
     }
 
-    /// The same names with another configuration of the resolver.
+    /// Returns a copy with other name servers, search domains and resolver options.
     public NamesPlan withDns(List<String> otherServers, List<String> otherSearches, List<String> otherOptions) {
         return new NamesPlan(hostname, domain, hosts, otherServers, otherSearches, otherOptions);
     }

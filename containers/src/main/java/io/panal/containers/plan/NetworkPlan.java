@@ -3,7 +3,7 @@ package io.panal.containers.plan;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 
-/// The network namespace of a container.
+/// Selects a container's network namespace: new, existing, or the host's.
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind")
 @JsonSubTypes({
     @JsonSubTypes.Type(value = NetworkPlan.Isolated.class, name = "isolated"),
@@ -11,14 +11,14 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
     @JsonSubTypes.Type(value = NetworkPlan.Host.class, name = "host")
 })
 public sealed interface NetworkPlan {
-    /// A new namespace, which contains only a loopback interface.
+    /// A new network namespace with only a loopback interface.
     record Isolated() implements NetworkPlan {}
 
-    /// An existing namespace, whose loopback interface is up.
+    /// An existing network namespace, whose loopback interface is up.
     ///
     /// @param path the path of the namespace, such as `/run/netns/x` or `/proc/7/ns/net`
     record Joined(String path) implements NetworkPlan {}
 
-    /// The host's namespace.
+    /// The host's network namespace, as with `--network host`.
     record Host() implements NetworkPlan {}
 }

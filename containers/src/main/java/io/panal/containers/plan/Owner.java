@@ -8,43 +8,46 @@ import io.panal.core.model.ServiceExtensions.Hooks;
 import io.panal.core.model.Task;
 import java.util.List;
 
-/// For whom a container exists. Only the daemon sets it; labels prove nothing, because images and users can set any.
+/// The party for which a container exists, such as a user, a build or a task. Only the daemon sets the owner;
+/// labels prove nothing, because images and users can set any label.
 @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
 public sealed interface Owner {
-    /// Whether it runs the program of a service.
+    /// Returns whether the container runs a service's program, as a task or as a trial of a backup.
     default boolean isOfService() {
         return this instanceof OfTask || this instanceof Trial;
     }
 
-    /// Whether a deployer has chosen its image and its mounts.
+    /// Returns whether a deployer, a non-admin user, has chosen the container's image and mounts.
     default boolean isConfined() {
         return false;
     }
 
+    /// Returns the name of the group with which the container shares a containerd shim; empty for a dedicated
+    /// shim.
     default String shim() {
         return "";
     }
 
-    /// A client of the Engine API has created it.
+    /// Marks a container that a client of the Engine API has created.
     record User() implements Owner {}
 
-    /// It runs a command of a build.
+    /// Marks a container that runs a command of an image build.
     record Build() implements Owner {}
 
-    /// It runs a `pre_start` hook.
+    /// Marks a container that runs a task's `pre_start` hook.
     ///
-    /// @param container id of the task's container
+    /// @param container the ID of the task's container
     record PreStart(String container, boolean isConfined) implements Owner {}
 
-    /// It runs a service's program apart from the swarm, on data from a backup.
+    /// Marks a container that runs a service's program outside the swarm, on data from a backup.
     record Trial(boolean isConfined) implements Owner {}
 
-    /// It runs a task of the swarm.
+    /// Marks a container that runs a swarm task.
     ///
-    /// @param ports the ports of this node that lead to it, with their assigned numbers
-    /// @param networks the networks in which the leader gave it an address, ordered by name
-    /// @param shim the group with which it shares a shim; empty if it has its own
-    /// @param stack its service's stack; empty for none, and if release 0.2.0 has created the container
+    /// @param ports the ports of this node that lead to the task, with the assigned numbers
+    /// @param networks the networks in which the leader has assigned the task an address, ordered by name
+    /// @param shim the group that shares a containerd shim; empty for a dedicated shim
+    /// @param stack the service's stack; empty for none, and for a container created by release 0.2.0
     record OfTask(
             Id<Task> task,
             Id<Service> service,
@@ -60,7 +63,9 @@ public sealed interface Owner {
             networks = List.copyOf(networks);
         }
 
-        /// @param address the task's first one, without a prefix length
+        /// A swarm network to which a task is attached.
+        ///
+        /// @param address the task's first address in the network, without a prefix length
         public record Network(String id, String name, String address) {}
     }
 }

@@ -3,15 +3,16 @@ package io.panal.containers.plan;
 import java.util.List;
 import java.util.Optional;
 
-/// What runs in a container. What is empty is as the image says.
+/// The settings of a container's main process. Empty values are inherited from the image.
 ///
-/// @param entrypoint  replaces the image's, and then the image's command is forgotten too, as docker does
-/// @param command     replaces the image's command
-/// @param environment `NAME=value`, over the image's; `NAME` alone removes it
-/// @param user        `user[:group]`, names or numbers
-/// @param terminal    give it a pseudo terminal: one stream instead of two
-/// @param stdin       keep its input open for clients that attach; without, it reads an empty input
-/// @param terminalSize the size that its terminal has from the start
+/// @param entrypoint the replacement of the image's entrypoint, which also discards the image's command, as in
+///     Docker
+/// @param command the replacement of the image's command
+/// @param environment the `NAME=value` pairs that override the image's variables; `NAME` alone removes a variable
+/// @param user the `user[:group]`, as names or numbers
+/// @param terminal whether to allocate a pseudo terminal, which merges stdout and stderr
+/// @param stdin whether stdin stays open for attached clients; otherwise the input is empty
+/// @param terminalSize the initial size of the terminal
 public record ProcessPlan(
         Optional<List<String>> entrypoint,
         Optional<List<String>> command,
@@ -28,7 +29,7 @@ public record ProcessPlan(
         environment = List.copyOf(environment);
     }
 
-    /// All as the image says.
+    /// Returns a process that inherits all settings from the image.
     public static ProcessPlan ofImage() {
         return new ProcessPlan(
                 Optional.empty(),
@@ -42,7 +43,7 @@ public record ProcessPlan(
                 Optional.empty());
     }
 
-    /// A process as the image says but for its command.
+    /// Returns a process with the given command, and the image's settings otherwise.
     public static ProcessPlan ofCommand(String... command) {
         return ofImage().withCommand(List.of(command));
     }

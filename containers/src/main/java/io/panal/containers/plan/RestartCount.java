@@ -1,9 +1,9 @@
 package io.panal.containers.plan;
 
-/// What a container's restart policy has done since a user or a new daemon last started the container.
+/// Counts the restarts by policy since a user or a new daemon last started the container.
 ///
-/// @param count number of restarts, including the pending one and those that failed
-/// @param pending whether the container has ended and waits for its next start; Docker shows it as `restarting`
+/// @param count the number of restarts, including pending and failed restarts
+/// @param pending whether the container has exited and waits for a restart, which Docker shows as `restarting`
 public record RestartCount(int count, boolean pending) {
     public static final RestartCount NONE = new RestartCount(0, false);
 }

@@ -9,18 +9,18 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// The programs that can create containers on this host, by the names for `--runtime`.
+/// The container runtimes of this host, by the names for `--runtime`.
 ///
-/// @param configured a program's path, or the name of a containerd shim, by runtime name (`runtimes`)
-/// @param defaultName name of the runtime for containers that name none (`default-runtime`)
+/// @param configured a program's path or a containerd shim's name, by runtime name (`runtimes`)
+/// @param defaultName the runtime for containers that name none (`default-runtime`)
 public record Runtimes(Map<String, String> configured, String defaultName) {
-    /// The runtime that every host has.
+    /// The name of the runtime that every host has.
     public static final String RUNC = "runc";
 
     private static final String RUNC_SHIM = "io.containerd.runc.v2";
-    /// Runtimes that accept runc's options and therefore use its shim.
+    /// The runtimes that accept runc's options and therefore use runc's shim.
     private static final List<String> RUNC_COMPATIBLE = List.of(Crun.NAME, "youki");
-    /// Runtimes with shims of their own.
+    /// The containerd shim's name for each runtime that has a dedicated shim.
     private static final Map<String, String> SHIMS =
             Map.of("runsc", "io.containerd.runsc.v1", "kata", "io.containerd.kata.v2");
 
@@ -28,7 +28,8 @@ public record Runtimes(Map<String, String> configured, String defaultName) {
         configured = Map.copyOf(configured);
     }
 
-    /// The default if the configuration names none: crun, if this host has one without known escapes.
+    /// Returns the default runtime for a configuration that names none: crun if the installed version has no known
+    /// container escapes, otherwise runc.
     public static String chooseDefault(Map<String, String> configured) {
         return new Runtimes(configured, RUNC)
                 .find(Crun.NAME)
@@ -37,29 +38,31 @@ public record Runtimes(Map<String, String> configured, String defaultName) {
                 .orElse(RUNC);
     }
 
-    /// The runtimes without any configured runtime.
+    /// Returns the runtimes of a daemon without any runtime configuration.
     public static Runtimes standard() {
         return new Runtimes(Map.of(), chooseDefault(Map.of()));
     }
 
-    /// @param shim its name in containerd
-    /// @param path the path of the program that runc's shim calls; empty for `runc` on the search path, and for
-    ///     other shims
+    /// A container runtime, as a containerd shim and the executable that the shim calls.
+    ///
+    /// @param shim the shim's name in containerd
+    /// @param path the executable that runc's shim calls; empty for `runc` on the `PATH`, and for other shims
     public record Program(String shim, String path) {
         public static final Program OF_RUNC = new Program(RUNC_SHIM, "");
 
+        /// Returns whether the runtime is driven by containerd's standard shim, `io.containerd.runc.v2`.
         public boolean usesRuncShim() {
             return shim.equals(RUNC_SHIM);
         }
 
-        /// Name of the directory for the program's state.
+        /// Returns the name of the directory for the runtime's state, which is the executable's file name.
         String stateDirectoryName() {
             return path.isEmpty() ? RUNC : Path.of(path).getFileName().toString();
         }
     }
 
-    /// The runtime with a name. containerd checks only at a container's start whether a shim with a full name
-    /// exists.
+    /// Resolves a runtime name; empty if the runtime is unknown or not installed. Any full shim name is accepted,
+    /// because containerd checks the shim only at a container's start.
     public Optional<Program> find(String name) {
         String configuredAs = configured.getOrDefault(name, "");
         if (isShim(configuredAs)) {
@@ -82,11 +85,12 @@ public record Runtimes(Map<String, String> configured, String defaultName) {
         return isShim(name) ? Optional.of(new Program(name, "")) : Optional.empty();
     }
 
+    /// Returns whether the name is a valid value for `--runtime` on this host.
     public boolean isKnown(String name) {
         return find(name).isPresent();
     }
 
-    /// Whether the text has the form of a shim's name in containerd.
+    /// Returns whether a string has the form of a containerd shim's name, such as `io.containerd.kata.v2`.
     public static boolean isShim(String name) {
         return name.matches("io\\.containerd\\.[a-zA-Z0-9_-]+\\.v[0-9]+");
     }
@@ -99,7 +103,7 @@ public record Runtimes(Map<String, String> configured, String defaultName) {
                 .findFirst();
     }
 
-    /// The runtimes that exist on this host: the path of a program or the name of a shim, by name.
+    /// Returns the configured and the installed runtimes by name, each as a program's path or a shim's name.
     public Map<String, String> listAvailable() {
         Map<String, String> present = new TreeMap<>(configured);
         Stream.of(List.of(RUNC, RUNC_SHIM), RUNC_COMPATIBLE, SHIMS.keySet())

@@ -8,16 +8,16 @@ import java.util.stream.Stream;
 
 /// The privileges of a container, based on Docker's defaults.
 ///
-/// @param privileged whether it has all privileges of the host's root: all capabilities, all devices, no hidden
-///     paths
-/// @param readOnly whether its root file system is read-only
-/// @param noNewPrivileges whether set-user-id programs gain no privileges
-/// @param seccomp whether Docker's default filter for system calls applies; a privileged container, or one with
-///     its own profile, does not use it
-/// @param capabilitiesAdded names with or without `CAP_`; `ALL` for all
-/// @param capabilitiesDropped names in the same form; added capabilities take precedence over a dropped `ALL`
-/// @param groups names or numbers of additional groups
-/// @param sysctls kernel parameters of its own namespaces
+/// @param privileged whether the container has all privileges of the host's root: all capabilities, all devices,
+///     no masked paths
+/// @param readOnly whether the root file system is read-only
+/// @param noNewPrivileges whether setuid programs gain no privileges
+/// @param seccomp whether Docker's default system call filter applies; ignored for a privileged container or a
+///     custom profile
+/// @param capabilitiesAdded the names with or without `CAP_`; `ALL` for all
+/// @param capabilitiesDropped the names in the same form; added capabilities take precedence over a dropped `ALL`
+/// @param groups the names or GIDs of additional groups
+/// @param sysctls the kernel parameters of the container's own namespaces
 public record SecurityPlan(
         boolean privileged,
         boolean readOnly,
@@ -27,15 +27,15 @@ public record SecurityPlan(
         List<String> capabilitiesDropped,
         List<String> groups,
         Map<String, String> sysctls) {
-    /// Paths that a container cannot see unless it is privileged: those of Docker Engine 29.10, in the order of
-    /// 28.5.
+    /// The paths hidden from unprivileged containers: the set of Docker Engine 29.10, in the order of 28.5.
     public static final List<String> MASKED = listMaskedPaths();
 
-    /// Paths that a container cannot write to unless it is privileged.
+    /// The paths that are read-only in unprivileged containers.
     public static final List<String> READ_ONLY =
             List.of("/proc/bus", "/proc/fs", "/proc/irq", "/proc/sys", "/proc/sysrq-trigger");
 
-    /// Statistics of interrupts and throttling are hidden because they reveal what other containers do.
+    /// Returns the paths to hide from containers. Includes interrupt and CPU throttling statistics, which reveal
+    /// the activity of other containers.
     private static List<String> listMaskedPaths() {
         var paths = Stream.of(
                 "/proc/asound",
@@ -66,12 +66,12 @@ public record SecurityPlan(
         sysctls = Map.copyOf(sysctls);
     }
 
-    /// Whether its kernel parameters switch IPv6 off on all interfaces.
+    /// Returns whether the container's sysctls disable IPv6 on all interfaces.
     public boolean disablesIpv6() {
         return ContainerSpec.disablesIpv6(sysctls);
     }
 
-    /// Docker's defaults.
+    /// Returns Docker's default privileges: unprivileged, with the default capabilities and seccomp filter.
     public static SecurityPlan standard() {
         return new SecurityPlan(false, false, false, true, List.of(), List.of(), List.of(), Map.of());
     }

@@ -1,5 +1,5 @@
-/// Records that describe containers: the plan of a new one, and the state of an existing one. Start at
-/// [ContainerPlan] and [Container].
+/// Defines the records that describe containers: the plan (configuration) of a new container, and the state of an
+/// existing container. Start at [ContainerPlan] and [Container].
 ///
 /// **Invariant:** this package calls neither containerd nor the runtime.
 @NullMarked

@@ -17,15 +17,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// Limits the containers' common control group, so that the daemon, containerd, the shims and HAProxy go on when
-/// the containers have used up their share; and says when that has happened. For one thread.
+/// Reserves memory and PIDs for the host by limiting the parent cgroup of all containers, and reports when either
+/// resource runs out.
+///
+/// The reserve keeps the daemon, containerd, the shims and HAProxy running after the containers have exhausted
+/// their share. Not thread-safe.
 public final class HostReserve {
     private static final long MIB = 1 << 20;
-    /// The kernel rounds a limit of memory to pages.
+    /// The difference up to which two memory limits count as equal, because the kernel rounds a limit to whole
+    /// pages.
     private static final long LIMIT_TOLERANCE_BYTES = MIB;
-    /// A container's start needs about so many, for runc and its threads.
+    /// The approximate number of PIDs that runc and its threads need to start a container.
     private static final long PIDS_PER_START = 20;
 
+    /// The time for which a container's OOM kills stay reported.
     private static final Duration KILL_RETENTION = Duration.ofMinutes(10);
 
     private final CgroupShares cgroups;
@@ -33,24 +38,29 @@ public final class HostReserve {
     private final Optional<Long> reservedBytes;
     private final Supplier<List<RunningContainer>> runningContainers;
     private Map<String, OomKills> oomKillsByCgroup = Map.of();
+    /// The host's total of OOM kills at the previous check; -1 before the first check.
     private long hostOomKills = -1;
 
-    /// A running container.
+    /// A running container whose use of memory and PIDs can be read.
     ///
-    /// @param service empty if it is no task
-    /// @param group its control group
+    /// @param service the name of the container's service; empty if the container is not a task
+    /// @param group the path of the container's cgroup
     public record RunningContainer(String name, String service, String group) {}
 
+    /// The number of OOM kills in one container, and the deadline after which the kills are no longer reported.
     private record OomKills(long count, Deadline expiry) {}
 
+    /// A reader of one statistic of a cgroup, such as the memory in use.
     private interface CgroupCounter {
+        /// Returns the statistic's current value for a cgroup.
         long read(String cgroup) throws IOException;
     }
 
-    /// @param parentCgroup the containers' common group. If it is not the default one, a lower limit is its
-    /// owner's, and stays
+    /// Creates the reserve without setting any limit yet.
     ///
-    /// @param reservedBytes empty for [#defaultReserve]; 0 sets no limit of memory
+    /// @param parentCgroup the parent cgroup of all containers. On a non-default cgroup, an existing lower limit
+    ///     belongs to the cgroup's owner and is kept
+    /// @param reservedBytes the memory to keep for the host; empty for [#defaultReserve], 0 to set no memory limit
     public HostReserve(
             CgroupShares cgroups, String parentCgroup, Optional<Long> reservedBytes, Supplier<List<RunningContainer>> runningContainers) {
         this.cgroups = cgroups;
@@ -59,12 +69,16 @@ public final class HostReserve {
         this.runningContainers = runningContainers;
     }
 
-    /// An idle manager with containerd has about 200 MB. Shims and the kernel's tables grow with the host.
+    /// Returns the bytes of memory to reserve by default: 256 MiB plus 1/32 of the host's memory (up to 2 GiB
+    /// more), but at most 40% of the host's memory.
+    ///
+    /// An idle manager with containerd uses about 200 MB. Shims and the kernel's tables grow with the host.
     static long defaultReserve(long totalBytes) {
         return Math.min(256 * MIB + Math.min(totalBytes / 32, 2048 * MIB), totalBytes * 2 / 5);
     }
 
-    /// Sets the limit of memory, which follows the host's, and compares it with the use.
+    /// Adjusts the containers' common memory limit to the host's current memory, and returns conditions for
+    /// exhausted memory and recent OOM kills.
     public List<Condition> reconcileMemoryLimit() throws IOException {
         if (!cgroups.prepare(parentCgroup, "memory")) {
             return List.of(Condition.note(
@@ -101,8 +115,10 @@ public final class HostReserve {
         return found;
     }
 
-    /// A container whose first process survives shows nothing of the others' end. One that has hit a limit of its
-    /// own gets what its user has asked for, so that is only a note.
+    /// Returns a condition for each running container in which the kernel has recently OOM-killed a process.
+    ///
+    /// Such kills are otherwise invisible if the container's main process survives. A container with its own
+    /// memory limit yields only a note, because the user requested that limit.
     private List<Condition> findOomKills() throws IOException {
         long before = hostOomKills;
         hostOomKills = cgroups.oomKillsOnHost();
@@ -142,7 +158,8 @@ public final class HostReserve {
         return found;
     }
 
-    /// Sets the limit of processes, which follows what the rest of the host uses, and compares it with the use.
+    /// Adjusts the containers' common PID limit to the PIDs that the rest of the host uses, and returns a critical
+    /// condition if too few PIDs remain to start a container.
     public List<Condition> reconcilePidLimit() throws IOException {
         if (!cgroups.prepare(parentCgroup, "pids")) {
             return List.of(Condition.note(
@@ -174,6 +191,7 @@ public final class HostReserve {
                         .orElse(Remedy.STOP_PROGRAMS.text())));
     }
 
+    /// Returns the desired limit, capped at the current limit if the parent cgroup is not Panal's default cgroup.
     private long capAtOwnerLimit(long desired, Use share) {
         return parentCgroup.equals(ContainersSettings.DEFAULT_CGROUP) ? desired : Math.min(desired, share.limit());
     }
@@ -182,6 +200,7 @@ public final class HostReserve {
         return runningContainers.get().stream().max(Comparator.comparingLong(container -> read(container, counter)));
     }
 
+    /// Reads a statistic of a container's cgroup; returns 0 if the container has just exited.
     private static long read(RunningContainer container, CgroupCounter counter) {
         try {
             return counter.read(container.group());

@@ -1,6 +1,7 @@
-/// Keeps memory and processes of this host back from its containers.
+/// Reserves memory and PIDs for the host, by limiting all containers together.
 ///
-/// **Invariant:** only the limits of the containers' common group are written, never those of a container.
+/// **Invariant:** only the limits of the containers' common parent cgroup are written, never a single container's
+/// limits.
 @NullMarked
 package io.panal.containers.reserve;
 

@@ -15,12 +15,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/// Panal's AppArmor profile for containers, on hosts that have AppArmor.
+/// Loads and monitors Panal's default AppArmor profile for containers, on hosts that have AppArmor.
 ///
-/// It refuses the kernel's cryptography (`AF_ALG`) to 32-bit programs too, which no filter for system calls can
+/// The profile denies the kernel's crypto API (`AF_ALG`) even to 32-bit programs, which a seccomp filter cannot
 /// do.
 public final class AppArmor {
-    /// The profile of containers that do not choose another.
+    /// The name of the default AppArmor profile for containers.
     static final String PROFILE = "panal-default";
 
     private static final System.Logger LOG = System.getLogger(AppArmor.class.getName());
@@ -29,17 +29,18 @@ public final class AppArmor {
     private static final Path ABI_FILE = Path.of("/etc/apparmor.d/abi/3.0");
     private static final Path LOADED_PROFILES_FILE = Path.of("/sys/kernel/security/apparmor/profiles");
 
-    /// Static, because a kernel has one set of profiles.
+    /// Records whether this daemon has loaded the profile and can read the kernel's profile list. Static, because
+    /// a kernel has a single set of profiles.
     private static volatile boolean wasLoaded;
 
     private static volatile Optional<Condition> loadFailure = Optional.empty();
 
     private AppArmor() {}
 
-    /// The profile's rules, in the form of apparmor_parser(8).
+    /// Returns the profile's rules in the syntax of apparmor_parser(8).
     ///
-    /// @param versioned whether to name the version of the rules' language. Parsers before 3.0 do not know that
-    ///     statement; without it, parsers after 4.0 do not apply `network` to unix sockets
+    /// @param versioned whether to prepend the `abi` statement. Parsers before 3.0 do not support the statement;
+    ///     without the statement, parsers after 4.0 do not apply `network` to unix sockets
     static String profileText(boolean versioned) {
         try (var in = AppArmor.class.getResourceAsStream("apparmor.txt")) {
             var rules = new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8);
@@ -49,8 +50,7 @@ public final class AppArmor {
         }
     }
 
-    /// Loads the profile again if somebody has unloaded it, as `aa-remove-unknown` does. runc starts no process
-    /// with
+    /// Reloads the profile if a tool such as `aa-remove-unknown` has unloaded it. runc cannot start a process with
     /// a profile that the kernel lacks.
     public static void reloadIfMissing() throws IOException {
         if (wasLoaded && Files.readAllLines(LOADED_PROFILES_FILE).stream().noneMatch(line -> line.startsWith(PROFILE + " ("))) {
@@ -59,7 +59,8 @@ public final class AppArmor {
         }
     }
 
-    /// Reports that the profile could not be loaded, or else the running containers that should have it and do not.
+    /// Returns a condition if the profile failed to load, or else if running containers that should use the
+    /// profile are unconfined.
     ///
     /// A host that is itself a container, such as a local machine, cannot load profiles, and reports nothing.
     public static List<Condition> findConditions(List<Container> containers, HostFeatures host) {
@@ -101,7 +102,8 @@ public final class AppArmor {
         }
     }
 
-    /// Returns whether the process is still the runtime's, which gets its profile when it executes the command.
+    /// Returns whether the process is still the runtime's init, for which the profile is pending until the
+    /// container's command is executed.
     private static boolean awaitsProfile(Path attributes) {
         try {
             return Files.readString(attributes.resolve("exec")).startsWith(PROFILE);
@@ -111,7 +113,7 @@ public final class AppArmor {
         }
     }
 
-    /// Loads the profile into the kernel, where it replaces that of an earlier daemon.
+    /// Loads the profile into the kernel, replacing the profile of a previous daemon.
     ///
     /// @return whether containers can use the profile
     public static boolean load() throws IOException {

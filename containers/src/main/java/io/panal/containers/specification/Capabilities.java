@@ -10,7 +10,7 @@ import java.util.Set;
 
 /// Determines a container's capabilities. Source: capabilities(7) and Docker's default list.
 public final class Capabilities {
-    /// In the kernel's order: the position in the list is the capability's number.
+    /// All Linux capabilities in the kernel's order: the list index is the capability's number.
     private static final List<String> ALL = List.of(
             "CAP_CHOWN",
             "CAP_DAC_OVERRIDE",
@@ -72,7 +72,11 @@ public final class Capabilities {
 
     private Capabilities() {}
 
-    /// @param available bit mask of the capabilities that this host's root has; a container cannot get more
+    /// Returns a container's capabilities: Docker's defaults (all if privileged), with the plan's additions and
+    /// drops applied.
+    ///
+    /// @param available the bit mask of root's capabilities on this host; a container cannot get more
+    /// @throws ContainersException if the plan names an unknown capability
     public static List<String> of(SecurityPlan plan, long available) throws ContainersException {
         List<String> added = normalizeNames("CapAdd", plan.capabilitiesAdded());
         List<String> dropped = normalizeNames("CapDrop", plan.capabilitiesDropped());
@@ -89,6 +93,7 @@ public final class Capabilities {
         return List.copyOf(granted);
     }
 
+    /// Converts capability names to the form `CAP_NAME`, and rejects unknown names.
     private static List<String> normalizeNames(String field, List<String> rawNames) throws ContainersException {
         var names = new ArrayList<String>();
         for (var text : rawNames) {

@@ -8,30 +8,32 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Redirects mounts of Docker's directories and socket to Panal's, on a host without Docker. Monitoring agents and
-/// log collectors mount them.
+/// Redirects bind mounts of Docker's directories and socket to Panal's, on a host without Docker. Monitoring
+/// agents and log collectors mount these paths.
 ///
-/// The daemon's data root contains `volumes` and `containers` in Docker's layout. A link on the host would also
-/// work, but it would remain after Panal was removed, and a Docker that is installed later would write through it.
+/// The daemon's data root contains `volumes` and `containers` in Docker's layout. A symlink on the host would also
+/// work, but would outlive Panal's removal, and a later Docker installation would write through the symlink.
 ///
 /// @param docker Docker's data root
 /// @param panal the daemon's data root
-/// @param socket the daemon's own socket; empty if it has none with a path
+/// @param socket the daemon's socket; empty if no socket has a path
 public record DockerPaths(Path docker, Path panal, Optional<Path> socket) {
     private static final Path DEFAULT_DOCKER_ROOT = Path.of("/var/lib/docker");
     private static final Set<Path> SOCKETS = Set.of(Path.of("/run/docker.sock"), Path.of("/var/run/docker.sock"));
     private static final List<String> REDIRECTED_DIRECTORIES = List.of("volumes", "containers");
 
+    /// Creates the redirection for Docker's default data root, `/var/lib/docker`.
+    ///
     /// @param panal the daemon's data root
-    /// @param socket the daemon's own socket
+    /// @param socket the daemon's socket
     public static DockerPaths of(Path panal, Optional<Path> socket) {
         return new DockerPaths(DEFAULT_DOCKER_ROOT, panal, socket);
     }
 
-    /// The path to mount for a source.
+    /// Returns the host path to mount for a bind source.
     ///
     /// @param source the source of a bind mount, as the user wrote it
-    /// @return the same path, unless it is one of Docker's and Docker is not installed
+    /// @return Panal's equivalent if the source is a Docker path and Docker is not installed; otherwise the source
     public Path redirect(Path source) throws IOException {
         Path plain = source.normalize();
         // If there was no socket, dockerd's `-v` may have created a directory with its name.
@@ -47,7 +49,8 @@ public record DockerPaths(Path docker, Path panal, Optional<Path> socket) {
         return isShared && !isDockerInstalled() ? panal.resolve(below) : source;
     }
 
-    /// Empty directories do not count as Docker, because an administrator may have created them for mounts.
+    /// Returns whether Docker's data root has content. Empty `volumes` and `containers` directories do not count,
+    /// because an administrator may have created them for mounts.
     private boolean isDockerInstalled() throws IOException {
         for (Path entry : Directories.listIfPresent(docker)) {
             if (!REDIRECTED_DIRECTORIES.contains(entry.getFileName().toString()) || !isEmpty(entry)) {

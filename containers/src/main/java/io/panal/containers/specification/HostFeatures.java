@@ -10,15 +10,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// What this host's kernel supports, and the capabilities of its root.
+/// The kernel features and root capabilities that containers can use on this host.
 ///
-/// @param unified whether the host uses only control groups of version 2
-/// @param swapLimited whether limits for memory can include swap
-/// @param capabilities bit mask of the daemon's bounding set
+/// @param unified whether the host uses only cgroup v2
+/// @param swapLimited whether memory limits can include swap
+/// @param capabilities the bit mask of the daemon's bounding set
 /// @param confines whether containers can use Panal's AppArmor profile
 public record HostFeatures(boolean unified, boolean swapLimited, long capabilities, boolean confines) {
     private static final Path CGROUPS = Path.of("/sys/fs/cgroup");
 
+    /// Detects this host's features from `/sys/fs/cgroup` and `/proc`.
+    ///
+    /// @param confines whether Panal's AppArmor profile is loaded
     public static HostFeatures read(boolean confines) throws IOException {
         boolean unified = Files.exists(CGROUPS.resolve("cgroup.controllers"));
         // A kernel without swap has neither file.
@@ -33,8 +36,8 @@ public record HostFeatures(boolean unified, boolean swapLimited, long capabiliti
         }
     }
 
-    /// All device nodes, for a privileged container. Those of terminals and mounts are missing, because each
-    /// container has its own.
+    /// Returns the host's device nodes for a privileged container, except terminals and the mounts below `/dev`,
+    /// which exist separately in each container.
     static List<DeviceNode> listAllDevices() throws IOException {
         var devices = new ArrayList<DeviceNode>();
         try (Stream<Path> paths = Files.walk(Path.of("/dev"))) {
@@ -47,9 +50,10 @@ public record HostFeatures(boolean unified, boolean swapLimited, long capabiliti
         return devices;
     }
 
-    /// The device that a user names, or all devices in a directory, with their paths in the container.
+    /// Returns the requested device, or all devices in the requested directory, with the paths to use in the
+    /// container.
     ///
-    /// @throws ContainersException if there is none
+    /// @throws ContainersException if the source does not exist or has no device node
     public static List<DeviceNode> resolveDevices(IsolationPlan.Device requested) throws IOException {
         var named = Path.of(requested.source());
         if (!Files.exists(named)) {
@@ -73,7 +77,10 @@ public record HostFeatures(boolean unified, boolean swapLimited, long capabiliti
         return found;
     }
 
-    /// The disk whose speed is to be limited. For other devices, the kernel refuses the limit.
+    /// Returns the device node of a disk whose IO is to be throttled. The kernel rejects such a limit for other
+    /// devices.
+    ///
+    /// @throws ContainersException if the path is not a device node
     static DeviceNode disk(String path) throws IOException {
         var named = Path.of(path);
         if (!Files.exists(named)) {

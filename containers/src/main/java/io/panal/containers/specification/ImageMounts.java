@@ -16,13 +16,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Mounts images on this host, read-only, for the containers that use them as mounts.
+/// Mounts images read-only on this host, for container mounts of type `image`.
 public final class ImageMounts {
     private static final String FOLDER = "images";
 
     private final ContainersSettings settings;
     private final LayerFiles layers;
-    /// The users of each mounted image, by its mount point.
+    /// The holders of a reference to each mounted image, by mount point.
     private final Map<Path, Set<Object>> users = new ConcurrentHashMap<>();
 
     ImageMounts(ContainersSettings settings, LayerFiles layers) {
@@ -30,13 +30,14 @@ public final class ImageMounts {
         this.layers = layers;
     }
 
-    /// The path where an image is mounted for a container.
+    /// Returns the host path at which an image is mounted for a container.
     ///
-    /// @param directory the directory of the container's own files
+    /// @param directory the container's state directory
     public static Path mountPoint(MountPlan.Image image, Path directory) {
         return directory.resolve(FOLDER).resolve(Hashes.hex(image.target()));
     }
 
+    /// Returns the plan's mounts of type `image`.
     public static List<MountPlan.Image> images(ContainerPlan plan) {
         return plan.mounts().stream()
                 .filter(MountPlan.Image.class::isInstance)
@@ -44,8 +45,10 @@ public final class ImageMounts {
                 .toList();
     }
 
-    /// @param user a key for [#release]
-    /// @throws ContainersException with dockerd's message, if the image does not contain the path
+    /// Mounts the plan's images unless already mounted, and adds a reference to each mount.
+    ///
+    /// @param user the reference's key for [#release]
+    /// @throws ContainersException with dockerd's message, if an image does not contain the requested subpath
     void acquire(ContainerPlan plan, Object user) throws IOException {
         for (MountPlan.Image image : images(plan)) {
             Path place = mountPoint(image, settings.directory(plan.id()));
@@ -59,6 +62,8 @@ public final class ImageMounts {
         }
     }
 
+    /// Drops a reference to each of the plan's image mounts, and unmounts the images that are no longer
+    /// referenced.
     void release(ContainerPlan plan, Object user) throws IOException {
         for (MountPlan.Image image : images(plan)) {
             Path place = mountPoint(image, settings.directory(plan.id()));

@@ -5,9 +5,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/// The optional first process of a container, which reaps orphans and forwards signals.
+/// Locates the init binary for `--init`, which runs as a container's PID 1, reaps orphans and forwards signals.
 public final class InitProgram {
-    /// Its path in the container.
+    /// The path of the init binary inside the container.
     public static final String CONTAINER_PATH = "/sbin/docker-init";
 
     private static final List<String> CANDIDATE_PATHS = List.of(
@@ -19,13 +19,14 @@ public final class InitProgram {
 
     private InitProgram() {}
 
+    /// Returns the host path of docker-init, tini or catatonit; empty if no init binary is installed.
     public static Optional<String> find() {
         return CANDIDATE_PATHS.stream()
                 .filter(place -> Files.isExecutable(Path.of(place)))
                 .findFirst();
     }
 
-    /// Its path on the host. Call this only after [#find] has found it.
+    /// Returns the host path of the init binary. Call only after [#find] has succeeded.
     static String path() {
         return find().orElseThrow(() -> new IllegalStateException("the init program does not exist any more"));
     }

@@ -19,20 +19,23 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/// Remembers the mount points below which tasks have had their files, one file for each.
+/// Records the host mount points below which tasks have kept files, with a marker file per mount point, to detect
+/// a mount that is later missing.
 ///
-/// Where a share or a disk is not mounted, its mount point is an empty directory, on which a database starts anew.
+/// The mount point of an unmounted share or disk is an empty directory, in which a database would start from
+/// scratch.
 public record KnownMounts(Volumes volumes) {
-    /// The system mounts and unmounts things here as it likes.
+    /// The directories whose mount points are not recorded, because the system mounts and unmounts there at any
+    /// time.
     private static final List<String> UNTRACKED_DIRECTORIES = List.of("/proc", "/sys", "/dev", "/run", "/tmp");
 
-    /// File systems that no other host can have mounted too. An unknown one counts as shared.
+    /// The file system types that no other host can mount at the same time. An unknown type counts as shared.
     private static final List<String> LOCAL_FILE_SYSTEMS = List.of("ext2", "ext3", "ext4", "xfs", "btrfs", "zfs", "f2fs", "overlay");
 
-    /// Checks the host's paths behind a task's mounts, and notes their mount points.
+    /// Checks that the host paths behind a task's mounts are available, and records their mount points.
     ///
-    /// @return whether one of [VolumeUse#writableBindDirectory] lies on a disk of this host
-    /// @throws IOException if a file system is silent, or is no longer mounted
+    /// @return whether any path of [VolumeUse#writableBindDirectory] is on a local disk of this host
+    /// @throws IOException if a file system does not respond, or is no longer mounted
     public boolean checkAndRecord(List<ContainerSpec.Mount> mounts) throws IOException {
         boolean hasLocalData = false;
         for (ContainerSpec.Mount mount : mounts) {
@@ -50,8 +53,8 @@ public record KnownMounts(Volumes volumes) {
         return hasLocalData;
     }
 
-    /// Warns of a service's binds that are shares on this host, and so probably on the others. It asks no file
-    /// system.
+    /// Returns warnings for a service's bind mounts that are on network shares on this host, and so probably on
+    /// the other nodes. Reads only the mount table, and accesses no share.
     public static List<String> warnings(Optional<ServiceSpec> spec) throws IOException {
         if (spec.isEmpty() || spec.get().mounts().isEmpty()) {
             return List.of();
@@ -66,7 +69,7 @@ public record KnownMounts(Volumes volumes) {
                 .toList();
     }
 
-    /// Returns whether one of these volumes has driver options, so that mounting it may wait for a server.
+    /// Returns whether any of the volumes has driver options, in which case mounting may block on a server.
     public boolean hasDriverOptions(List<ContainerSpec.Mount> mounts) throws IOException {
         for (ContainerSpec.Mount mount : mounts) {
             if (!driverOptions(mount).isEmpty()) {
@@ -76,14 +79,16 @@ public record KnownMounts(Volumes volumes) {
         return false;
     }
 
-    /// A volume that exists keeps its own, whatever the mount says.
+    /// Returns the effective driver options of a mount. The options of an existing volume override the mount's
+    /// options.
     private Map<String, String> driverOptions(ContainerSpec.Mount mount) throws IOException {
         Optional<Volumes.Volume> existing =
                 mount.type().equals("volume") ? volumes.find(mount.source()) : Optional.empty();
         return existing.map(Volumes.Volume::options).orElse(VolumeUse.driverOptions(mount));
     }
 
-    /// Checks that a task could bind a path, and notes nothing. Blocks as long as the path's file system is silent.
+    /// Checks that a task could bind-mount a path, without recording the mount point. Blocks while the path's file
+    /// system does not respond.
     ///
     /// @throws IOException if the path is missing, or its file system is no longer mounted
     public void requireSource(Path path) throws IOException {
@@ -104,6 +109,8 @@ public record KnownMounts(Volumes volumes) {
         return UNTRACKED_DIRECTORIES.stream().noneMatch(source::startsWith) && !source.startsWith(volumes.dataRoot());
     }
 
+    /// Throws if a recorded mount point lies between the source and its current mount point, which means that a
+    /// mount is missing.
     private void requireMounted(Path source, Path mountPoint) throws IOException {
         for (Path above = source; above != null && !above.equals(mountPoint); above = above.getParent()) {
             if (Files.exists(markerFile(above))) {
@@ -114,6 +121,7 @@ public record KnownMounts(Volumes volumes) {
         }
     }
 
+    /// Checks that no recorded mount above the source is missing, and records the source's current mount point.
     private void checkAndRecord(Path source, Path mountPoint) throws IOException {
         if (!isTracked(source)) {
             return;
@@ -126,7 +134,7 @@ public record KnownMounts(Volumes volumes) {
         }
     }
 
-    /// The path's last parts may be missing.
+    /// Resolves the symlinks in a path whose last components may not exist.
     private static Path resolveSymlinks(Path path) throws IOException {
         Path parent = path.getParent();
         return parent == null || Files.exists(path)

@@ -18,31 +18,39 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 
-/// Keeps the mounts of a deployer's container off `/`, `/dev`, `/proc` and `/sys`, whose files the runtime trusts.
+/// Rejects mounts of a deployer's (non-admin user's) container that resolve to `/`, `/dev`, `/proc` or `/sys`,
+/// whose files the runtime trusts.
 ///
-/// The leader judges only the text of a target. This follows its links as the runtime will: in the container's
-/// files, and in the mounts before it.
+/// The leader validates only the target string. This class follows symlinks as the runtime will: in the
+/// container's root file system, and in the earlier mounts.
 public final class MountTargets {
     private static final Path ROOT = Path.of("/");
     private static final Path SHARED_MEMORY = Path.of("/dev/shm");
     private static final List<Path> KERNEL_DIRECTORIES = List.of(Path.of("/dev"), Path.of("/proc"), Path.of("/sys"));
+    /// Limits the path components that are visited to resolve one mount target, including the components of
+    /// symlinks.
     private static final int RESOLVE_STEPS_MAX = 255;
 
     private final List<ResolvedMount> resolvedMounts = new ArrayList<>();
 
-    /// @param place the path in the container, without links
-    /// @param source the path on the host; empty if the mount contains no links
+    /// A mount whose target has been resolved, and through which later targets may lead.
+    ///
+    /// @param place the path in the container, without symlinks
+    /// @param source the path on the host; empty if the mount contains no symlinks
     private record ResolvedMount(Path place, Optional<Path> source) {}
 
     private MountTargets(Path files) {
         resolvedMounts.add(new ResolvedMount(ROOT, Optional.of(files)));
     }
 
-    /// Call it just before the runtime, because hooks and `docker cp` write to a container that has not started.
+    /// Resolves and validates all mount targets of a container.
+    ///
+    /// Call just before the runtime starts, because hooks and `docker cp` can write to a container that has not
+    /// started.
     ///
     /// @param layers the directories of the container's layers, topmost first
-    /// @param directory the directory of the container's own files
-    /// @throws ContainersException if a target leads to a forbidden place
+    /// @param directory the container's state directory
+    /// @throws ContainersException if a target resolves to a forbidden path
     public static void check(ContainerPlan plan, List<Path> layers, Path directory) throws IOException {
         Path files = Files.createDirectories(directory.resolve("targets"));
         boolean _ = PrivateRoot.withPrivateMounts(() -> {
@@ -52,11 +60,12 @@ public final class MountTargets {
         });
     }
 
+    /// Returns whether a path is at or below `/dev`, `/proc` or `/sys`.
     static boolean isKernelPath(Path path) {
         return KERNEL_DIRECTORIES.stream().anyMatch(path.normalize()::startsWith);
     }
 
-    /// Keeps the order of [RuntimeSpecification].
+    /// Resolves and validates each mount target, in the order in which [RuntimeSpecification] lists the mounts.
     private void addAll(ContainerPlan plan, Path directory) throws IOException {
         for (Path place : KERNEL_DIRECTORIES) {
             if (readSymlink(place).isPresent()) {
@@ -76,7 +85,11 @@ public final class MountTargets {
         }
     }
 
-    /// Only an administrator gets such a text past the leader, which does not see the image's anonymous volumes.
+    /// Returns whether a mount is exempt from the check: `/dev/shm`, or a target that literally names a kernel
+    /// directory.
+    ///
+    /// The leader accepts such a literal target only from an administrator. The image's anonymous volumes are
+    /// still checked, because the leader does not see those volumes.
     private static boolean isGranted(MountPlan mount) {
         Path target = Path.of(mount.target());
         return target.equals(SHARED_MEMORY)
@@ -92,6 +105,8 @@ public final class MountTargets {
         };
     }
 
+    /// Resolves the symlinks in a mount target, rejects a forbidden result, and records the mount for later
+    /// targets.
     private void add(String target, Optional<Path> source) throws IOException {
         Deque<String> names = new ArrayDeque<>(splitPath(target));
         Path place = ROOT;
@@ -123,7 +138,8 @@ public final class MountTargets {
         return List.of(path.split("/", -1));
     }
 
-    /// The text of the link at a path whose directories are no links; empty if there is no link.
+    /// Returns the target of the symlink at a container path whose parents are already resolved; empty if the path
+    /// is not a symlink.
     private Optional<String> readSymlink(Path path) throws IOException {
         ResolvedMount top = resolvedMounts.reversed().stream()
                 .filter(mount -> path.startsWith(mount.place()))

@@ -9,23 +9,25 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/// Checks whether later mounts can pass between the host and a container, as `bind-propagation` asks. The kernel
-/// accepts the option even where this is impossible.
+/// Validates that the host supports the `bind-propagation` of a container's mounts. The kernel accepts the option
+/// even where mounts cannot propagate.
 ///
 /// Source: the kernel's `Documentation/filesystems/sharedsubtree.rst`, and proc(5) on `mountinfo`.
 public final class Propagation {
     private Propagation() {}
 
-    /// Whether mounts of the container shall appear on the host.
+    /// Returns whether a bind mount is `shared` or `rshared`, so that mounts made in the container must appear on
+    /// the host.
     static boolean propagatesToHost(ContainerPlan plan) {
         return plan.mounts().stream()
                 .anyMatch(mount ->
                         mount instanceof MountPlan.Bind bind && bind.effectivePropagation().endsWith("shared"));
     }
 
-    /// Runs before each start, because the host's mounts change.
+    /// Validates the propagation mode of each bind mount. Runs before each start, because the host's mounts
+    /// change.
     ///
-    /// @throws ContainersException if the host cannot do what a user has chosen
+    /// @throws ContainersException if the host's mount does not support the requested mode
     public static void check(ContainerPlan plan) throws IOException {
         for (MountPlan mount : plan.mounts()) {
             Optional<String> mistake = mount instanceof MountPlan.Bind bind ? findError(bind) : Optional.empty();
@@ -35,7 +37,8 @@ public final class Propagation {
         }
     }
 
-    /// The error in dockerd's words; empty if there is none.
+    /// Returns dockerd's error message if the source's host mount does not support the bind's propagation mode;
+    /// otherwise empty.
     private static Optional<String> findError(MountPlan.Bind bind) throws IOException {
         boolean needsShared = bind.propagation().endsWith("shared");
         if ((!needsShared && !bind.propagation().endsWith("slave")) || !Files.exists(Path.of(bind.source()))) {

@@ -15,10 +15,10 @@ import java.util.stream.Collectors;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/// The `process` part of an OCI runtime specification, for a container's first process and for additional ones.
+/// The `process` section of an OCI runtime specification, for a container's main process or an exec.
 ///
-/// @param arguments the program comes first
-/// @param directory an absolute path
+/// @param arguments the command line, starting with the program
+/// @param directory the absolute path of the working directory
 public record RuntimeProcess(
         List<String> arguments,
         List<String> environment,
@@ -31,7 +31,9 @@ public record RuntimeProcess(
         Optional<TerminalSize> terminalSize) {
     private static final String PATH = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-    /// Combines the commands of plan and image: the program and its arguments.
+    /// Returns the command line from the entrypoint and command of the plan, with the image's values as defaults.
+    ///
+    /// @throws ContainersException if neither specifies a command
     public static List<String> arguments(ProcessPlan plan, ImageConfiguration.ImageProcess image)
             throws ContainersException {
         var arguments = new ArrayList<String>(plan.entrypoint().orElse(image.entrypoint()));
@@ -42,8 +44,8 @@ public record RuntimeProcess(
         return arguments;
     }
 
-    /// Combines lists of variables. A later value replaces an earlier one in its position; a name without value
-    /// removes the variable.
+    /// Merges lists of environment variables over the defaults `PATH`, `HOSTNAME` and `TERM`. A later value
+    /// replaces an earlier value in place; a name without a value removes the variable.
     public static List<String> environment(String hostname, boolean terminal, List<List<String>> layers) {
         var variables = new LinkedHashMap<String, String>();
         put(variables, PATH);
@@ -63,7 +65,8 @@ public record RuntimeProcess(
         return List.copyOf(variables.values());
     }
 
-    /// The variables of the plan, then those that only the image defines: dockerd's order.
+    /// Returns two lists of environment variables in dockerd's order: the requested variables, then the variables
+    /// that only the image defines.
     public static List<List<String>> environmentLayers(List<String> requested, List<String> image) {
         var requestedNames = requested.stream().map(variable -> variable.split("=", 2)[0]).collect(Collectors.toSet());
         return List.of(
@@ -77,6 +80,7 @@ public record RuntimeProcess(
         variables.put(variable.substring(0, variable.indexOf('=')), variable);
     }
 
+    /// Serializes this process as the `process` object of an OCI runtime specification.
     public ObjectNode json() {
         var process = JsonMapper.shared().createObjectNode();
         process.put("terminal", terminal);
@@ -108,7 +112,8 @@ public record RuntimeProcess(
         return process;
     }
 
-    /// The specification represents unlimited as the largest unsigned number.
+    /// Converts an rlimit to an unsigned number, because the specification represents unlimited (-1) as the
+    /// largest unsigned value.
     private static java.math.BigInteger toUnsigned(long limit) {
         return new java.math.BigInteger(Long.toUnsignedString(limit));
     }

@@ -28,9 +28,9 @@ import tools.jackson.databind.node.ObjectNode;
 /// Source: opencontainers/runtime-spec 1.0, `config.md` and `config-linux.md`; for the values, moby
 /// `oci/defaults.go`.
 ///
-/// @param directory the directory of the container's own files, which are mounted as `/etc/hosts`, `/etc/hostname`
-///     and `/etc/resolv.conf`
-/// @param cgroup absolute path below the control groups' root
+/// @param directory the container's state directory, whose files are mounted as `/etc/hosts`, `/etc/hostname` and
+///     `/etc/resolv.conf`
+/// @param cgroup the absolute path of the container's cgroup below the cgroup root
 public record RuntimeSpecification(
         ContainerPlan plan, RuntimeProcess process, HostFeatures host, Path directory, String cgroup) {
     /// Character devices that every container may use, `major:minor`: null, zero, full, random, urandom, tty,
@@ -40,6 +40,7 @@ public record RuntimeSpecification(
     private static final long CPU_PERIOD_MICROS = 100_000;
     private static final long NANOS_PER_CORE = 1_000_000_000;
 
+    /// Serializes the specification as the `config.json` that runc reads.
     public byte[] json() throws IOException {
         var root = JsonMapper.shared().createObjectNode();
         root.put("ociVersion", "1.0.2");
@@ -85,8 +86,8 @@ public record RuntimeSpecification(
 
     private ObjectNode mainProcessJson() throws IOException {
         var json = process.json();
-        // A container must not inherit the daemon's protection. A daemon without it may lack the right to lower a
-        // score.
+        // A container must not inherit the daemon's OOM protection. An unprotected daemon may lack the right to
+        // lower a score.
         if (isolation().killScore() != 0 || Priority.oomScoreAdjustment() < 0) {
             json.put("oomScoreAdj", isolation().killScore());
         }
@@ -94,7 +95,7 @@ public record RuntimeSpecification(
         return json;
     }
 
-    /// Name of the AppArmor profile for a container; empty for none.
+    /// Returns the name of a container's AppArmor profile; empty if the container runs unconfined.
     public static Optional<String> appArmorProfile(HostPlan plan, HostFeatures host) {
         var defaultProfile = plan.security().privileged() || !host.confines()
                 ? Optional.<String>empty()
@@ -126,8 +127,8 @@ public record RuntimeSpecification(
             addMount(mounts, InitProgram.CONTAINER_PATH, "bind", InitProgram.path(), List.of("bind", "ro", "rprivate"));
         }
         if (plan.origin().owner().isConfined()) {
-            // Another task may put a link into a volume after MountTargets has looked. So the kernel's file
-            // systems come last, and cover whatever such a link has led there.
+            // Another task may put a symlink into a volume after the check by MountTargets. So the kernel's file
+            // systems come last, and cover any mount that such a symlink has redirected there.
             var ordered = mounts.valueStream()
                     .sorted(Comparator.comparing(mount -> MountTargets.isKernelPath(
                             Path.of(mount.path("destination").asString()))))
@@ -136,8 +137,8 @@ public record RuntimeSpecification(
         }
     }
 
-    /// Mounts `/dev/shm` and `/dev/mqueue`. Containers that share an `ipc` namespace also need the same files
-    /// there.
+    /// Adds the mounts for `/dev/shm` and `/dev/mqueue`. Containers that share an `ipc` namespace also need the
+    /// same files there.
     private void addIpcMounts(ArrayNode mounts) {
         if (isolation().usesHostNamespace("ipc")) {
             for (var place : List.of("/dev/mqueue", "/dev/shm")) {
@@ -205,6 +206,7 @@ public record RuntimeSpecification(
         }
     }
 
+    /// Appends a mount entry, and returns the entry's array of options.
     private static ArrayNode addMount(ArrayNode mounts, String target, String type, String source, List<String> options) {
         var mount = mounts.addObject();
         mount.put("destination", target).put("type", type).put("source", source);
@@ -326,7 +328,7 @@ public record RuntimeSpecification(
                 .put("access", access);
     }
 
-    /// The `resources` part with only the limits, to change those of a running container.
+    /// Returns a `resources` section with only the cgroup limits, for updating a running container.
     public static ObjectNode limits(ContainerLimits limits, HostFeatures host) {
         var resources = JsonMapper.shared().createObjectNode();
         writeLimits(resources, limits, host);
@@ -382,7 +384,8 @@ public record RuntimeSpecification(
         }
     }
 
-    /// Finds invalid mounts, because runc's message about them is less clear.
+    /// Returns an error message for the first mount with a relative target or a missing bind source, because
+    /// runc's own message is less clear.
     public static Optional<String> findMountError(ContainerPlan plan) throws IOException {
         for (var mount : plan.mounts()) {
             if (!mount.target().startsWith("/")) {

@@ -12,25 +12,29 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// The system calls that a container may make. They depend on its capabilities, as in the default profile of
-/// Docker Engine 29.10.
+/// Builds the default seccomp profile. The allowed system calls depend on the container's capabilities, as in the
+/// default profile of Docker Engine 29.10.
 final class SeccompProfile {
     private static final String ARCHITECTURE = System.getProperty("os.arch");
+    /// The allowed system calls from `seccomp.txt`, keyed by `always`, an architecture or a capability.
     private static final Map<String, List<String>> SYSCALLS_BY_CONDITION = readSyscallLists();
     private static final long CLONE_NAMESPACE_FLAGS = 0x7E020000L;
     private static final int ENOSYS = 38;
 
-    /// All address families below this number are allowed, from `AF_UNIX` to `AF_ROSE`.
+    /// The lowest socket address family that is denied. All lower families, from `AF_UNIX` to `AF_ROSE`, are
+    /// allowed.
     private static final int FIRST_FAMILY_REFUSED = 12;
 
-    /// The other allowed families. Missing are those that Linux no longer supports, `AF_ALG` (38), which gives
-    /// access to the kernel's cryptography (CVE-2026-31431), and `AF_VSOCK` (40), which connects to other virtual
-    /// machines without any network.
+    /// The allowed socket address families above [#FIRST_FAMILY_REFUSED].
+    ///
+    /// The list omits families that Linux no longer supports, `AF_ALG` (38), which exposes the kernel's crypto API
+    /// (CVE-2026-31431), and `AF_VSOCK` (40), which connects to other virtual machines without any network.
     private static final List<Long> OTHER_ALLOWED_FAMILIES = List.of(
             13L, 14L, 15L, 16L, 17L, 18L, 21L, 22L, 24L, 26L, 27L, 28L, 29L, 30L, 31L, 32L, 33L, 35L, 36L, 39L, 41L,
             42L, 43L, 44L, 45L);
 
-    /// The personalities that old programs use: Linux, 32-bit Linux, and the query of the current one.
+    /// The allowed arguments of personality(2), which old programs use: Linux, 32-bit Linux, and the query of the
+    /// current personality.
     private static final List<Long> PERSONALITIES = List.of(0x0L, 0x0008L, 0x20000L, 0x20008L, 0xffffffffL);
 
     private SeccompProfile() {}
@@ -93,8 +97,10 @@ final class SeccompProfile {
                 .put("op", operator);
     }
 
-    /// Docker's profile also contains x32. It is missing here because no distribution enables it, and runc would
-    /// compile the whole profile for it once more.
+    /// Returns the seccomp architectures of this host: the native architecture, then its 32-bit variant.
+    ///
+    /// Docker's profile also contains x32. No distribution enables x32, and runc would compile the whole profile
+    /// once more, so x32 is omitted.
     static List<String> architectures() {
         return ARCHITECTURE.equals("aarch64")
                 ? List.of("SCMP_ARCH_AARCH64", "SCMP_ARCH_ARM")

@@ -13,34 +13,41 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/// Namespaces that a container shares with another one. While the container runs, they are mounted in its
-/// directory, because its specification must contain their paths before the other container has a process.
+/// Mounts the namespaces that a container shares with another container.
+///
+/// The namespaces are bind-mounted in the container's state directory while the container runs, because the
+/// runtime specification must contain their paths before the other container has a process.
 public final class SharedNamespaces {
-    /// Name for `/dev/shm`, which containers with a common `ipc` namespace also share.
+    /// The name of the mount point for `/dev/shm`, which containers with a common `ipc` namespace also share.
     private static final String SHM_NAME = "shm";
 
-    /// Finds the first process of a running container.
+    /// Looks up the main process of a running container.
     public interface PidLookup {
+        /// Returns the PID of a container's main process; empty if the container is not running.
         Optional<Integer> findPid(String id);
     }
 
     private SharedNamespaces() {}
 
-    /// @param directory the directory of the container's own files
+    /// Returns the host path at which a shared namespace is bind-mounted.
+    ///
+    /// @param directory the container's state directory
+    /// @param kind the namespace type, such as `ipc` or `pid`
     static Path mountPoint(Path directory, String kind) {
         return directory.resolve("spaces").resolve(kind);
     }
 
-    /// The mount point of the container's `/dev/shm`, if it shares it.
+    /// Returns the host mount point of the container's `/dev/shm`; empty if `/dev/shm` is not shared between
+    /// containers.
     static Optional<Path> shmMountPoint(IsolationPlan isolation, Path directory) {
         return isolation.isIpcShareable() || isolation.joinedNamespaces().containsKey("ipc")
                 ? Optional.of(mountPoint(directory, SHM_NAME))
                 : Optional.empty();
     }
 
-    /// Mounts the namespaces before a container starts.
+    /// Mounts the shared namespaces and the shared `/dev/shm` before a container starts.
     ///
-    /// @throws ContainersException if the other container does not run
+    /// @throws ContainersException if the other container is not running
     public static void mount(ContainerPlan plan, ContainersSettings settings, PidLookup processes) throws IOException {
         Path directory = settings.directory(plan.id());
         unmount(plan, directory);
@@ -73,7 +80,7 @@ public final class SharedNamespaces {
         }
     }
 
-    /// Unmounts them after the container has ended, and before its directory is deleted.
+    /// Unmounts the shared namespaces after the container has exited, and before the state directory is deleted.
     static void unmount(ContainerPlan plan, Path directory) throws IOException {
         IsolationPlan isolation = plan.host().isolation();
         for (String kind : isolation.joinedNamespaces().keySet()) {

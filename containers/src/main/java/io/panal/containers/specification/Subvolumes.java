@@ -14,11 +14,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Directories that are subvolumes where the file system is btrfs. None of this needs the program `btrfs`.
+/// Manages directories that are subvolumes on btrfs and plain directories elsewhere. Does not need the `btrfs`
+/// program.
 public final class Subvolumes {
     private Subvolumes() {}
 
-    /// False also if nothing has this path.
+    /// Returns whether a path is a btrfs subvolume; false if the path does not exist.
     public static boolean isSubvolume(Path path) throws IOException {
         if (!Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
             return false;
@@ -28,7 +29,8 @@ public final class Subvolumes {
         }
     }
 
-    /// Creates a subvolume on btrfs, and a directory elsewhere, with its parents. One that exists stays as it is.
+    /// Creates a subvolume on btrfs, or a directory elsewhere, with any missing parents. An existing directory is
+    /// left unchanged.
     public static void create(Path path) throws IOException {
         try (OpenFile parent = OpenFile.directory(Files.createDirectories(path.resolveSibling("")))) {
             if (parent.fileSystem() == OpenFile.FileSystem.BTRFS && !Files.exists(path)) {
@@ -38,7 +40,8 @@ public final class Subvolumes {
         Files.createDirectories(path);
     }
 
-    /// Takes a read-only snapshot. A subvolume inside becomes an empty directory in it: see [#findNested].
+    /// Takes a read-only btrfs snapshot. A nested subvolume becomes an empty directory in the snapshot: see
+    /// [#findNested].
     ///
     /// @param snapshot a new name in an existing directory of the same file system
     public static void snapshot(Path subvolume, Path snapshot) throws IOException {
@@ -48,7 +51,7 @@ public final class Subvolumes {
         }
     }
 
-    /// The relative path of a subvolume inside a tree, if there is one.
+    /// Returns the relative path of the first subvolume inside a directory tree, if any.
     public static Optional<String> findNested(Path tree) throws IOException {
         List<String> found = new ArrayList<>();
         FileTrees.walk(bytes(tree), (path, file) -> {
@@ -60,7 +63,7 @@ public final class Subvolumes {
         return found.stream().findFirst();
     }
 
-    /// Deletes a tree, if it exists, with its subvolumes and read-only snapshots.
+    /// Deletes a directory tree, if present, including subvolumes and read-only snapshots.
     public static void delete(Path tree) throws IOException {
         FileTrees.deleteWithSubvolumes(tree);
     }

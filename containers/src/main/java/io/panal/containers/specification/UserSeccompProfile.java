@@ -11,15 +11,15 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Converts a user's seccomp profile (`docker run --security-opt seccomp=FILE`) to the form that runc reads.
+/// Converts a user's seccomp profile (`docker run --security-opt seccomp=FILE`) to the format that runc reads.
 ///
-/// Docker's form has two more features: rules that apply only to some capabilities, machines and kernels
-/// (`includes`, `excludes`), and architectures with their compatible ones (`archMap`). Source: the profiles of
+/// Docker's format has two more features: rules that apply only to some capabilities, architectures and kernels
+/// (`includes`, `excludes`), and lists of compatible architectures (`archMap`). Source: the profiles of
 /// github.com/moby/profiles.
 final class UserSeccompProfile {
     private static final String GO_ARCHITECTURE = Architectures.toGoName(System.getProperty("os.arch", ""));
 
-    /// The values that the rules' conditions are compared with.
+    /// The values against which the `includes` and `excludes` of seccomp rules are evaluated.
     ///
     /// @param kernel the kernel's version in the form of `uname -r`
     record RuleContext(Set<String> capabilities, String kernel) {}
@@ -34,7 +34,9 @@ final class UserSeccompProfile {
         this.context = context;
     }
 
-    /// @throws ContainersException if the text is not a valid profile
+    /// Parses a seccomp profile in Docker's JSON format, and returns the OCI form with only the rules that apply.
+    ///
+    /// @throws ContainersException if the string is not a valid profile
     ObjectNode convert(String profile) throws ContainersException {
         JsonNode tree;
         try {
@@ -97,6 +99,8 @@ final class UserSeccompProfile {
         return converted;
     }
 
+    /// Returns whether a rule's `includes` and `excludes` select this architecture, kernel and set of
+    /// capabilities.
     private boolean isApplicable(JsonNode rule) throws ContainersException {
         var included = rule.path("includes");
         var excluded = rule.path("excludes");
@@ -112,7 +116,7 @@ final class UserSeccompProfile {
         return filter.path(key).valueStream().map(word -> word.asString("")).collect(Collectors.toSet());
     }
 
-    /// Whether the kernel is at least the filter's `minKernel`, such as `4.8`.
+    /// Returns whether the kernel's version is at least the filter's `minKernel`, such as `4.8`.
     private boolean hasMinKernel(JsonNode filter) throws ContainersException {
         var text = filter.path("minKernel").asString("");
         if (!text.matches("[0-9]{1,5}\\.[0-9]{1,5}")) {

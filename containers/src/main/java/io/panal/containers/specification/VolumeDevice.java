@@ -26,7 +26,9 @@ record VolumeDevice(String type, String source, List<String> options) {
                 List.of(driverOptions.getOrDefault("o", "").split(",")));
     }
 
-    /// @throws ContainersException with dockerd's message
+    /// Mounts the volume's file system at the target.
+    ///
+    /// @throws ContainersException with dockerd's message, if the mount fails
     void mount(Path target) throws IOException {
         try {
             HostMounts.mount(type, source, target, resolveServerOptions());
@@ -37,7 +39,7 @@ record VolumeDevice(String type, String source, List<String> options) {
         }
     }
 
-    /// Unmounts the file system. It waits until a disk is flushed, but never for a server.
+    /// Unmounts the file system. Waits until a local disk is flushed, but never waits for a server.
     void unmount(Path target) throws IOException {
         if (source.startsWith("/dev/")) {
             HostMounts.unmount(target);
@@ -46,7 +48,8 @@ record VolumeDevice(String type, String source, List<String> options) {
         }
     }
 
-    /// Replaces names of servers by their addresses, because the kernel cannot resolve names.
+    /// Returns the mount options with the NFS or CIFS server's hostname resolved to an IP address, because the
+    /// kernel cannot resolve names.
     private List<String> resolveServerOptions() throws IOException {
         if (!type.startsWith("nfs") && !type.equals("cifs")) {
             return options;

@@ -20,30 +20,33 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Mounts volumes that have a file system of their own, and parts of volumes, while containers use them.
+/// Keeps volume subpaths, and volumes with a separate file system such as NFS, mounted while containers use them.
 public final class VolumeMounts {
     private static final System.Logger LOG = System.getLogger(VolumeMounts.class.getName());
     private static final String SUBPATH_DIRECTORY = "parts";
 
-    /// The users of a volume: ids of containers, and objects of callers that work on its files.
+    /// The references that keep a volume mounted: container IDs, and tokens of callers that access the volume's
+    /// files.
     private static final class VolumeUsers {
         private final Set<Object> users = new HashSet<>();
     }
 
     private final ContainersSettings settings;
     private final ImageMounts images;
-    /// Holds the users by the volumes' directories. No thread waits for a server while it has the lock of a
+    /// The references to each volume, by data directory. No thread waits for a server while holding the lock of a
     /// [VolumeUsers].
     private final Map<Path, VolumeUsers> uses = new ConcurrentHashMap<>();
 
+    /// Creates an instance that holds no references to volumes or images yet.
     public VolumeMounts(ContainersSettings settings, LayerFiles layers) {
         this.settings = settings;
         this.images = new ImageMounts(settings, layers);
     }
 
-    /// The path that a container mounts for a volume: the volume's directory, or the mount point of a part of it.
+    /// Returns the host path that a container mounts for a volume: the data directory, or the mount point of the
+    /// requested subpath.
     ///
-    /// @param directory the directory of the container's own files
+    /// @param directory the container's state directory
     static Path source(MountPlan.Volume volume, Path directory) {
         return volume.subpathOrEmpty().isEmpty()
                 ? Path.of(volume.source())
@@ -59,7 +62,9 @@ public final class VolumeMounts {
                 .toList();
     }
 
-    /// @throws ContainersException if a volume of the container is leaving this node, so that writes would be lost
+    /// Checks that no volume of a container is being moved or replaced.
+    ///
+    /// @throws ContainersException if a volume is leaving this node, so that writes would be lost
     public static void requireNotFrozen(ContainerPlan plan) throws ContainersException {
         for (MountPlan.Volume volume : volumes(plan)) {
             Path data = Path.of(volume.source());
@@ -71,7 +76,8 @@ public final class VolumeMounts {
         }
     }
 
-    /// The host's path behind a mount, if it may lie on another host's file system.
+    /// Returns the host path behind a bind mount or a volume with a separate file system, which may be a network
+    /// share; empty for other mounts.
     public static Optional<Path> possiblyRemotePath(MountPlan mount) throws IOException {
         if (mount instanceof MountPlan.Volume volume) {
             return Volumes.findByDataPath(Path.of(volume.source()))
@@ -81,7 +87,9 @@ public final class VolumeMounts {
         return mount instanceof MountPlan.Bind bind ? Optional.of(Path.of(bind.source())) : Optional.empty();
     }
 
-    /// @throws IOException if a file system that the container mounts is silent
+    /// Probes each possibly remote file system that a container mounts.
+    ///
+    /// @throws IOException if a file system does not respond
     public static void requireResponsiveMounts(ContainerPlan plan) throws IOException {
         for (MountPlan mount : plan.mounts()) {
             Optional<Path> path = possiblyRemotePath(mount);
@@ -91,10 +99,10 @@ public final class VolumeMounts {
         }
     }
 
-    /// Counts a container of a previous daemon as a user of its volumes, so that they stay mounted.
+    /// Registers a container of a previous daemon as a user of its volumes, so that the volumes stay mounted.
     ///
-    /// It mounts no volume, because the daemon's start must not wait for a server. A container that still runs has
-    /// its mounts.
+    /// Mounts no volume, because the daemon's start must not wait for a server. A container that is still running
+    /// already has the mounts.
     public void retainAll(ContainerPlan plan) throws IOException {
         for (MountPlan.Volume volume : volumes(plan)) {
             var _ = retain(Path.of(volume.source()), plan.id());
@@ -102,7 +110,7 @@ public final class VolumeMounts {
         images.acquire(plan, plan.id());
     }
 
-    /// Mounts what a container needs before it starts.
+    /// Mounts a container's images, volumes and volume subpaths before the container starts.
     ///
     /// @throws ContainersException with dockerd's message, if a volume cannot be mounted
     public void acquireAll(ContainerPlan plan) throws IOException {
@@ -121,7 +129,8 @@ public final class VolumeMounts {
         }
     }
 
-    /// Unmounts what only this container used, after it has ended or could not be started.
+    /// Unmounts the namespaces, images and volumes that only this container used, after an exit or a failed start.
+    /// Failures are only logged.
     public void releaseAll(ContainerPlan plan) {
         try {
             SharedNamespaces.unmount(plan, settings.directory(plan.id()));
@@ -143,8 +152,8 @@ public final class VolumeMounts {
         }
     }
 
-    /// Unmounts everything below a container's directory. Otherwise deleting the directory would delete files of
-    /// volumes.
+    /// Unmounts everything below a container's state directory. Otherwise deleting the directory would delete
+    /// files of volumes.
     public void unmountContainerDirectory(ContainerPlan plan) throws IOException {
         SharedNamespaces.unmount(plan, settings.directory(plan.id()));
         images.release(plan, plan.id());
@@ -159,7 +168,9 @@ public final class VolumeMounts {
         }
     }
 
-    /// Runs work on the files of a container with its volumes mounted, whether the container runs or not.
+    /// Runs an action on a container's files with the volumes mounted, whether or not the container is running.
+    ///
+    /// @throws ContainersException if a volume is frozen, or a stopped container uses a volume subpath
     public <T> T withVolumesMounted(Container container, NetworkNamespace.NamespaceAction<T> action) throws IOException {
         requireNotFrozen(container.plan());
         requireResponsiveMounts(container.plan());
@@ -185,12 +196,13 @@ public final class VolumeMounts {
         }
     }
 
-    /// Mounts a volume that has a file system of its own, unless it is mounted.
+    /// Adds a reference to a volume with a separate file system, and mounts the file system unless already
+    /// mounted.
     ///
-    /// A mount that succeeds after its timeout stays for the next attempt, or until the volume is removed.
+    /// A mount that succeeds after the timeout stays for the next attempt, or until the volume is removed.
     ///
     /// @param data the volume's directory
-    /// @param user a key for [#release]
+    /// @param user the reference's key for [#release]
     public void acquire(Path data, Object user) throws IOException {
         Optional<VolumeDevice> device = retain(data, user);
         if (device.isEmpty()) {
@@ -208,7 +220,8 @@ public final class VolumeMounts {
         }
     }
 
-    /// Adds a user to a volume that has a file system of its own, and returns that file system.
+    /// Adds a reference to a volume with a separate file system, and returns that file system; empty for a plain
+    /// directory.
     private Optional<VolumeDevice> retain(Path data, Object user) throws IOException {
         Optional<VolumeDevice> device = findDevice(data);
         if (device.isPresent()) {
@@ -220,7 +233,7 @@ public final class VolumeMounts {
         return device;
     }
 
-    /// Removes a user from a volume, and unmounts it after the last one.
+    /// Drops a reference to a volume, and unmounts the volume when no reference remains.
     public void release(Path data, Object user) throws IOException {
         Optional<VolumeDevice> device = findDevice(data);
         if (device.isPresent()) {

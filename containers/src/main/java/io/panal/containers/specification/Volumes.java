@@ -33,7 +33,8 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The local volumes of this host. Each has a directory with its files and a description.
+/// Stores this host's local volumes. Each volume is a directory with the files in `_data` and the metadata in
+/// `about.json`.
 public final class Volumes {
     private static final Pattern UNNAMED = Pattern.compile("[0-9a-f]{64}");
     private static final System.Logger LOG = System.getLogger(Volumes.class.getName());
@@ -42,7 +43,8 @@ public final class Volumes {
     private static final String DATA_DIRECTORY = "_data";
     private static final String METADATA_FILE = "about.json";
 
-    /// Has Docker's directory for a volume that was carried in either direction.
+    /// The name of the file that records Docker's directory for a volume that was carried (handed over) from or to
+    /// Docker.
     private static final String DOCKER_PATH_FILE = "docker";
 
     private static final SecureRandom RANDOM = new SecureRandom();
@@ -50,73 +52,79 @@ public final class Volumes {
     private final Path root;
     private final DockerPaths docker;
 
-    /// @param root parent of all volumes, in the daemon's data root; created with the first volume
+    /// Creates a volume store whose data root is the parent of `root`, without redirection of Docker's socket.
+    ///
+    /// @param root the parent directory of all volumes; created with the first volume
     public Volumes(Path root) {
         this(root, DockerPaths.of(root.toAbsolutePath().resolveSibling(""), Optional.empty()));
     }
 
-    /// @param docker redirects mounts of Docker's own directories
+    /// Creates a volume store below `root`.
+    ///
+    /// @param docker the redirection for bind mounts of Docker's directories
     public Volumes(Path root, DockerPaths docker) {
         this.root = root;
         this.docker = docker;
     }
 
-    /// A volume.
+    /// A local volume with its metadata.
     ///
-    /// @param options `type`, `device` and `o`, if the volume has a file system of its own
-    /// @param data the directory of its files
+    /// @param options the driver options `type`, `device` and `o`, if the volume has a separate file system
+    /// @param data the directory of the volume's files
     public record Volume(
             String name, Instant createdAt, Map<String, String> labels, Map<String, String> options, Path data) {
-        /// Whether the volume has a file system of its own, which is mounted only while it is used.
+        /// Returns whether driver options back the volume with a separate file system, which is mounted only
+        /// while in use.
         public boolean hasOwnFileSystem() {
             return !(options.getOrDefault("type", "") + options.getOrDefault("device", "")).isEmpty();
         }
 
-        /// The host's directory that the options bind; empty for any other volume.
+        /// Returns the host directory that the driver options bind-mount; empty for any other volume.
         public Optional<Path> boundPath() {
             return VolumeUse.boundPath(options).map(Path::of);
         }
 
-        /// The size of the volume's files; zero for a volume with a file system of its own.
+        /// Sums the sizes of the volume's files; returns 0 for a volume with a separate file system.
         public long measureBytes() throws IOException {
             return hasOwnFileSystem() ? 0 : SingleUseThread.run(() -> FileTrees.sizeBytes(data));
         }
     }
 
+    /// The content of a volume's `about.json`: creation time, labels and driver options.
     private record VolumeMetadata(Instant createdAt, Map<String, String> labels, Map<String, String> options) {}
 
-    /// The path on this host for the source of a bind mount, see [DockerPaths].
+    /// Returns the host path for the source of a bind mount, with Docker's paths redirected by [DockerPaths].
     public Path resolveBindSource(String source) throws IOException {
         return docker.redirect(Path.of(source));
     }
 
-    /// The daemon's data root.
+    /// Returns the root directory of the daemon's persistent data.
     public Path dataRoot() {
         return docker.panal();
     }
 
-    /// A name for an anonymous volume: 64 hexadecimal digits.
+    /// Generates a name for an anonymous volume: 64 random hexadecimal digits.
     public static String randomName() {
         byte[] bytes = new byte[32];
         RANDOM.nextBytes(bytes);
         return HexFormat.of().formatHex(bytes);
     }
 
-    /// A user's request for a volume. Options that are not supported are refused, because the data would otherwise
-    /// not be where the user expects it.
+    /// A user's request for a volume. Unsupported options are rejected, because the data would otherwise end up in
+    /// an unexpected place.
     ///
-    /// @param driver empty for the default
-    /// @param options the options of the driver: `type`, `device` and `o`
-    /// @param subpath the part of the volume to mount; empty for all of it
+    /// @param driver the driver's name; empty for the default
+    /// @param options the driver options: `type`, `device` and `o`
+    /// @param subpath the path within the volume to mount; empty for the whole volume
     public record RequestedVolume(String name, String driver, Map<String, String> options, String subpath) {
-        /// A request without options.
+        /// Creates a request for a local volume without driver options or subpath.
         public static RequestedVolume of(String name) {
             return new RequestedVolume(name, "", Map.of(), "");
         }
 
-        /// The request that a mount contains.
+        /// Creates the request from a mount's source and volume options.
         ///
-        /// @param source the volume's name; if empty, a new name is chosen
+        /// @param source the volume's name; if empty, a random name is generated
         public static RequestedVolume of(String source, Optional<ContainerSpec.Mount.VolumeOptions> volumeOptions) {
             Optional<ContainerSpec.Mount.LogDriverLike> driver =
                     volumeOptions.flatMap(ContainerSpec.Mount.VolumeOptions::driverConfig);
@@ -127,7 +135,8 @@ public final class Volumes {
                     volumeOptions.map(ContainerSpec.Mount.VolumeOptions::subpath).orElse(""));
         }
 
-        /// The mount for a container's plan.
+        /// Returns the entry for a container's plan that mounts the volume, or the requested subpath, at the
+        /// mount's target.
         public MountPlan toMountPlan(Volume volume, ContainerSpec.Mount mount) {
             return new MountPlan.Volume(
                     volume.data().toString(),
@@ -138,11 +147,13 @@ public final class Volumes {
                     mount.source().isEmpty());
         }
 
+        /// Returns whether the request uses the `local` driver, explicitly or by default.
         public boolean isLocal() {
             return driver.isEmpty() || driver.equals("local");
         }
 
-        /// Why the request cannot be fulfilled, for users; empty if it can.
+        /// Validates the driver, name, subpath and options, and returns the error message for the user; empty
+        /// if the request is valid.
         public Optional<String> findError() {
             if (!isLocal()) {
                 return Optional.of("create %s: error looking up volume plugin %s: plugin \"%s\" not found"
@@ -176,7 +187,7 @@ public final class Volumes {
         }
     }
 
-    /// Whether the text is a valid name for a volume.
+    /// Returns whether a string is a valid volume name.
     public static boolean isValidName(String name) {
         return VolumeUse.isValidName(name);
     }
@@ -184,6 +195,7 @@ public final class Volumes {
     /// Finds or creates a volume. As in Docker, an existing volume keeps its labels and options.
     ///
     /// @throws IllegalArgumentException if the name is invalid
+    /// @throws ContainersException if the volume's files were handed over to Docker and are still there
     public synchronized Volume ensure(RequestedVolume request, Map<String, String> labels) throws IOException {
         String name = request.name();
         if (!isValidName(name)) {
@@ -203,7 +215,7 @@ public final class Volumes {
             new DurableFile(folder.resolve(DOCKER_PATH_FILE)).remove();
         }
         var metadata = new VolumeMetadata(Instant.now(), new TreeMap<>(labels), new TreeMap<>(request.options()));
-        // The description is written first, so that a volume with files always has one.
+        // The metadata is written first, so that a volume with files always has metadata.
         new DurableFile(folder.resolve(METADATA_FILE)).replace(Codec.JSON.write(metadata));
         if (ANONYMOUS.matcher(name).matches()) {
             Files.createDirectories(folder.resolve(DATA_DIRECTORY));
@@ -214,11 +226,11 @@ public final class Volumes {
         return volume(name, metadata);
     }
 
-    /// Finds a volume by name. If it has no description, it has no labels, and its creation time is that of its
-    /// directory.
+    /// Finds a volume by name. A volume without a metadata file has no labels, and uses the directory's
+    /// modification time as creation time.
     ///
-    /// @throws IOException if its description is damaged. It may name another file system, so the volume must not
-    ///     be used as a plain directory
+    /// @throws IOException if the metadata is corrupt. The metadata may name another file system, so the volume
+    ///     must not be used as a plain directory
     public Optional<Volume> find(String name) throws IOException {
         if (!isValidName(name) || !hasData(root.resolve(name))) {
             return Optional.empty();
@@ -232,7 +244,8 @@ public final class Volumes {
                                 Files.getLastModifiedTime(root.resolve(name)).toInstant(), Map.of(), Map.of())));
     }
 
-    /// Reads only names, because a file system that does not answer may be mounted on the volume's directory.
+    /// Returns whether a volume's folder contains `_data`. Lists only the names, because an unresponsive file
+    /// system may be mounted on `_data`.
     private static boolean hasData(Path folder) throws IOException {
         try (Stream<Path> entries = Files.isDirectory(folder) ? Files.list(folder) : Stream.empty()) {
             return entries.anyMatch(entry -> entry.endsWith(DATA_DIRECTORY));
@@ -256,7 +269,8 @@ public final class Volumes {
         return new Volume(name, metadata.createdAt(), metadata.labels(), metadata.options(), data);
     }
 
-    /// The name of a container's first volume with driver options, which can make it a directory of the host.
+    /// Returns the name of a container's first volume with driver options, which can map a volume to a host
+    /// directory.
     public static Optional<String> firstWithOptions(Container container) throws IOException {
         for (MountPlan mount : container.plan().mounts()) {
             if (mount instanceof MountPlan.Volume mounted) {
@@ -269,7 +283,7 @@ public final class Volumes {
         return Optional.empty();
     }
 
-    /// The volume whose directory is `data`.
+    /// Returns the volume whose data directory is `data`, if any.
     static Optional<Volume> findByDataPath(Path data) throws IOException {
         Path folder = data.getParent();
         return folder == null || folder.getParent() == null
@@ -277,7 +291,7 @@ public final class Volumes {
                 : new Volumes(folder.getParent()).find(nameOf(data));
     }
 
-    /// All volumes, ordered by name. One that cannot be read is left out, with a line in the log.
+    /// Returns all volumes, sorted by name. An unreadable volume is skipped with a warning in the log.
     public List<Volume> list() throws IOException {
         if (!Files.isDirectory(root)) {
             return List.of();
@@ -293,13 +307,15 @@ public final class Volumes {
         return volumes;
     }
 
-    /// Removes a volume with its files, if it exists.
+    /// Removes a volume and its files; does nothing if the volume does not exist.
+    ///
+    /// @throws ContainersException if the volume is still being mounted
     public synchronized void remove(String name) throws IOException {
         Path folder = root.resolve(name);
         if (!isValidName(name) || !Files.isDirectory(folder)) {
             return;
         }
-        // A share that arrived during the removal would lose its files.
+        // If the mount of a share completed during the removal, the share's files would be deleted.
         if (MountProbes.isMounting(folder.resolve(DATA_DIRECTORY))) {
             throw ContainersException.conflict(
                     "volume %s is still being mounted: try again when its server responds, or the kernel has given up"
@@ -308,43 +324,47 @@ public final class Volumes {
         // A daemon may have died while the volume's own file system was mounted. It must be unmounted first,
         // otherwise its files would be deleted.
         HostMounts.detach(folder.resolve(DATA_DIRECTORY));
-        // The description goes last, so that a volume whose removal failed still has it.
+        // The metadata is deleted last, so that a volume whose removal failed still has metadata.
         Subvolumes.delete(folder.resolve(DATA_DIRECTORY));
         Subvolumes.delete(folder);
         DurableFile.flush(root);
     }
 
-    /// While this file exists, no container starts with the volume whose directory is `data`.
+    /// Returns the path of the marker file that blocks containers from starting with the volume at `data`.
     public static Path frozenMark(Path data) {
         return data.resolveSibling("frozen");
     }
 
-    /// This file says which pinned volume of the swarm the directory `data` is.
+    /// Returns the path of the file that records which pinned volume of the swarm is stored at `data`.
     public static Path claimMark(Path data) {
         return data.resolveSibling("claim");
     }
 
-    /// Files that arrive under a name are not the pinned volume that has left it.
+    /// Deletes the claim and frozen markers, so that new files are not mistaken for the pinned volume that
+    /// previously had the name.
     private static void dropClaim(Path data) throws IOException {
         new DurableFile(claimMark(data)).remove();
         new DurableFile(frozenMark(data)).remove();
     }
 
-    /// The directory of Docker from which a volume has come, or to which it has gone.
+    /// Returns Docker's directory for a volume that was carried (handed over) from or to Docker; empty for other
+    /// volumes.
     public Optional<Path> pathInDocker(String name) throws IOException {
         return new DurableFile(root.resolve(name).resolve(DOCKER_PATH_FILE))
                 .read()
                 .map(path -> Path.of(new String(path, StandardCharsets.UTF_8)));
     }
 
-    /// Renames a directory to or from `data`.
+    /// A callback that moves a volume's files between Docker and Panal by renaming a directory.
     public interface Rename {
+        /// Renames Docker's directory to the volume's data directory `data`, or the reverse.
         void run(Path data) throws IOException;
     }
 
-    /// Lets a volume's files come from Docker or go there. While they are there, [#ensure] makes no empty volume.
+    /// Records a volume's directory in Docker, then runs the rename that moves the files from or to Docker. While
+    /// Docker has the files, [#ensure] does not create an empty volume.
     ///
-    /// @param labels for a volume that does not exist yet
+    /// @param labels the labels to use if the volume does not exist yet
     public synchronized void exchangeWithDocker(String name, Map<String, String> labels, Path inDocker, Rename rename)
             throws IOException {
         Path folder = root.resolve(name);
@@ -358,46 +378,47 @@ public final class Volumes {
         rename.run(folder.resolve(DATA_DIRECTORY));
     }
 
-    /// The parent of all volumes. Names in it that begin with a dot belong to no volume.
+    /// Returns the parent directory of all volumes. Entries whose names begin with a dot are not volumes.
     public Path root() {
         return root;
     }
 
-    /// Gives a volume another name, which no volume has.
+    /// Renames a volume durably. The new name must be unused.
     public synchronized void rename(String name, String newName) throws IOException {
         DurableFile.rename(root.resolve(name), root.resolve(newName));
     }
 
-    /// Makes a directory of the same file system a volume. Its files are in its subdirectory `_data`.
+    /// Moves a prepared directory on the same file system into place as a volume. The files must be in the
+    /// subdirectory `_data`.
     ///
-    /// @throws IOException also if a volume has the name
+    /// @throws IOException if the move fails, or a volume with the name exists
     public synchronized void install(Path folder, String name, Map<String, String> labels) throws IOException {
         new DurableFile(folder.resolve(METADATA_FILE))
                 .write(Codec.JSON.write(new VolumeMetadata(Instant.now(), new TreeMap<>(labels), Map.of())));
         if (find(name).isEmpty()) {
-            // What is left of a volume whose files somebody has deleted.
+            // Removes the leftovers of a volume whose data directory was deleted.
             remove(name);
         }
         DurableFile.rename(folder, root.resolve(name));
     }
 
-    /// Name of the volume whose directory is `data`.
+    /// Returns the name of the volume whose data directory is `data`.
     public static String nameOf(Path data) {
         Path folder = data.getParent();
         return folder == null ? "" : String.valueOf(folder.getFileName());
     }
 
-    /// Whether a volume is anonymous.
+    /// Returns whether a name has the form of an anonymous volume's name: 64 hexadecimal digits.
     public static boolean isAnonymous(String volume) {
         return UNNAMED.matcher(volume).matches();
     }
 
-    /// Whether a container uses the volume whose files are at `data`.
+    /// Returns whether a container mounts the volume whose data directory is `data`.
     public static boolean isUsedBy(Container container, String data) {
         return sources(container).anyMatch(data::equals);
     }
 
-    /// Whether files would be deleted with the container's anonymous volumes.
+    /// Returns whether removing a container's anonymous volumes would delete any file.
     public static boolean hasAnonymousFiles(Container container) {
         return container.plan().mounts().stream()
                 .anyMatch(mount -> mount instanceof MountPlan.Volume volume
@@ -415,7 +436,7 @@ public final class Volumes {
         }
     }
 
-    /// Where the files of a container's volumes are.
+    /// Returns the data directories of the volumes that a container mounts.
     public static Stream<String> sources(Container container) {
         return container.plan().mounts().stream()
                 .flatMap(mount ->

@@ -1,9 +1,9 @@
-/// Writes the OCI runtime specification of a container, from which runc creates its process, mounts and limits.
-/// Start at [RuntimeSpecification]. This package also mounts on the host what a container shares or uses: volumes,
-/// images and namespaces.
+/// Writes a container's OCI runtime specification, from which runc creates the process, mounts and limits. Start
+/// at [RuntimeSpecification]. This package also mounts the volumes, images and shared namespaces of a container on
+/// the host.
 ///
-/// **Invariant:** a container only gets privileges that its plan contains. What the host does not support is
-/// refused.
+/// **Invariant:** a container gets only the privileges that its plan contains. Options that the host does not
+/// support are rejected.
 @NullMarked
 package io.panal.containers.specification;
 

@@ -11,35 +11,44 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// The users and groups of an image, from its `/etc/passwd` and `/etc/group`.
+/// The users and groups of an image, from `/etc/passwd` and `/etc/group`.
 ///
-/// @param passwd text of the file; empty if the image has none
+/// @param passwd the content of `/etc/passwd`; empty if the file is missing
+/// @param group the content of `/etc/group`; empty if the file is missing
 public record Accounts(String passwd, String group) {
-    /// The user and groups of a process.
+    /// The UID, primary GID and supplementary GIDs with which a process runs.
     public record Identity(long uid, long gid, List<Long> groups) {}
 
     private static final long LARGEST_FILE_BYTES = 1 << 20;
 
-    /// Linux allows no more (`NGROUPS_MAX`).
+    /// Limits the supplementary groups of a process, as Linux does (`NGROUPS_MAX`).
     private static final int GROUPS_MAX = 65_536;
 
-    /// The kernel takes the next number for "no change", which would leave the process to root.
+    /// The highest valid UID or GID. The kernel interprets the next number as "no change", which would leave the
+    /// process running as root.
     private static final long LARGEST_ID = 0xfffffffeL;
 
-    /// Java cannot load classes where a container's root is the root. Naming them here loads them before.
+    /// The classes to load in advance, because the JVM cannot load classes on a thread that has changed its root
+    /// to a container's root.
     static final List<Class<?>> PRELOADED_CLASSES =
             List.of(Identity.class, User.class, Group.class, ContainersException.Reason.class);
 
+    /// An entry of `/etc/passwd`.
     private record User(String name, long uid, long gid) {}
 
-    /// @param members names, each between commas
+    /// An entry of `/etc/group`.
+    ///
+    /// @param members the member names, each enclosed in commas: `,alice,bob,`
     private record Group(String name, long gid, String members) {}
 
-    /// Resolves `user[:group]`, names or numbers, as Docker does. A number is always the id, whatever names
-    /// the files contain. Unless a group is given, the groups that have the user as a member are added.
+    /// Resolves `user[:group]`, as names or numbers, to numeric IDs as Docker does.
     ///
-    /// @param requested empty for root
-    /// @param additional names or numbers of additional groups
+    /// A number is always an ID, whatever names the files contain. Unless a group is specified, the groups that
+    /// list the user as a member are added.
+    ///
+    /// @param requested the user and optional group; empty for root
+    /// @param additional the names or numbers of supplementary groups
+    /// @throws ContainersException if a name is unknown, an ID is out of range, or there are too many groups
     public Identity resolve(String requested, List<String> additional) throws ContainersException {
         var parts = requested.split(":", 2);
         var userPart = parts[0].isEmpty() ? "0" : parts[0];
@@ -80,7 +89,7 @@ public record Accounts(String passwd, String group) {
                         invalid("unable to find group %s: no matching entries in group file".formatted(requested)));
     }
 
-    /// The id that a text is; empty for a name. As in Go, a number may have a sign.
+    /// Parses a numeric UID or GID; returns empty for a name. As in Go, a number may have a sign.
     private static Optional<Long> parseId(String text) throws ContainersException {
         if (!text.matches("[-+]?[0-9]+")) {
             return Optional.empty();
@@ -105,8 +114,10 @@ public record Accounts(String passwd, String group) {
                         fields.size() > 3 ? "," + fields.get(3) + "," : ""));
     }
 
-    /// Lines with at least so many fields. All fields from the third to that one must be numbers.
-    /// A stranger's line may have millions of fields, so it is never split into all of them.
+    /// Parses the lines of a passwd or group file that have at least `fields` fields, of which all but the first
+    /// two must be IDs.
+    ///
+    /// A line from an untrusted image may have millions of fields, so a line is never split completely.
     private static Stream<List<String>> parseEntries(String text, int fields) {
         return text.lines()
                 .map(line -> List.of(line.strip().split(":", 5)))
@@ -122,19 +133,22 @@ public record Accounts(String passwd, String group) {
         return ContainersException.invalid(message);
     }
 
-    /// The current users and groups of a running container.
+    /// Reads the current users and groups of a running container.
     ///
-    /// @param pid the id of one of its processes
+    /// @param pid the PID of any process of the container
     public static Accounts readFromProcess(int pid) throws IOException {
         return readFromRoot(Path.of("/proc", Integer.toString(pid), "root"));
     }
 
-    /// The users and groups of the system that has this root directory.
+    /// Reads `/etc/passwd` and `/etc/group` below a root directory.
     public static Accounts readFromRoot(Path root) throws IOException {
         return new Accounts(readFile(root, "/etc/passwd"), readFile(root, "/etc/group"));
     }
 
-    /// Empty unless the path leads to a regular file.
+    /// Reads an untrusted file below a root directory; returns an empty string if the file is missing or not
+    /// regular.
+    ///
+    /// @throws ContainersException if the file is a named pipe, or exceeds 1 MiB
     private static String readFile(Path root, String path) throws IOException {
         try (FileHandle file = FileHandle.resolveInRoot(root, path)) {
             if (file.facts().isPipe()) {
@@ -159,7 +173,7 @@ public record Accounts(String passwd, String group) {
         }
     }
 
-    /// No users and no groups, so that only numbers can be resolved.
+    /// Returns accounts without users or groups, which resolve only numeric IDs.
     public static Accounts none() {
         return new Accounts("", "");
     }

@@ -17,15 +17,17 @@ import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.Optional;
 
-/// Receives a blob in a file, which then becomes containerd's own file.
+/// Writes a blob to a file, which is then hard-linked into containerd's content store.
 ///
-/// If a blob's file already exists in its directory, containerd assumes that it belongs to another namespace, and
-/// only registers it ("shared content" in its `metadata/content.go`, 1.6 to 2.1). So each byte is sent, written
-/// and hashed only once. If containerd does not find the file, it gets the bytes instead. Only one thread may use
-/// this, and only one instance may write a file of this name.
+/// If a blob's file already exists in the content directory, containerd assumes that the file belongs to another
+/// namespace, and only registers the blob ("shared content" in `metadata/content.go`, 1.6 to 2.1). So each byte is
+/// sent, written and hashed only once. If containerd does not find the file, the bytes are uploaded instead.
+///
+/// Not thread-safe, and only a single instance may write to a given path.
 public final class BlobFile implements AutoCloseable {
     private static final int CHUNK_BYTES = 1 << 20;
-    /// The disk gets the bytes while more arrive, so that little is left to wait for at the end.
+    /// The number of new bytes after which a background fsync starts, so that the final fsync has little left to
+    /// write.
     private static final int FLUSH_BYTES = 16 << 20;
 
     private final ImageImport imageImport;
@@ -39,7 +41,9 @@ public final class BlobFile implements AutoCloseable {
     private Optional<Thread> flushThread = Optional.empty();
     private volatile Optional<IOException> flushFailure = Optional.empty();
 
-    /// @param file taken from `partial`; if it exists, its content is continued
+    /// Opens the file and hashes any existing content, so that an interrupted download resumes.
+    ///
+    /// @param file the path that was reserved in `partial`
     /// @param blobs containerd's directory of complete blobs
     BlobFile(ImageImport imageImport, PartialBlobs partial, Path file, Path blobs) throws IOException {
         this.partial = partial;
@@ -48,7 +52,7 @@ public final class BlobFile implements AutoCloseable {
         this.blobs = blobs;
         Files.createDirectories(file.getParent());
         if (Files.exists(file) && (int) Files.getAttribute(file, "unix:nlink") > 1) {
-            // An earlier daemon ended while it handed the file over, so it may already be containerd's.
+            // A previous daemon exited during the handover, so the file may already belong to containerd.
             Files.delete(file);
         }
         channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
@@ -59,11 +63,12 @@ public final class BlobFile implements AutoCloseable {
         }
     }
 
-    /// The position of the next byte. It is not zero if an earlier attempt has written some.
+    /// Returns the position of the next byte to write, which starts above 0 when an earlier attempt is resumed.
     public long offset() {
         return offset;
     }
 
+    /// Appends the buffer's remaining bytes to the blob, and periodically starts an fsync in the background.
     public void write(ByteBuffer bytes) throws IOException {
         hash.update(bytes.duplicate());
         while (bytes.hasRemaining()) {
@@ -84,7 +89,8 @@ public final class BlobFile implements AutoCloseable {
         }
     }
 
-    /// The kernel reports a failed write only once, so an earlier flush may have received the error.
+    /// Waits for the background fsync, rethrows its failure, and fsyncs the remaining bytes. The kernel reports a
+    /// write error only once, so the background fsync may have consumed the error.
     private void flushRest() throws IOException {
         try {
             if (flushThread.isPresent()) {
@@ -99,16 +105,16 @@ public final class BlobFile implements AutoCloseable {
         channel.force(false);
     }
 
-    /// Deletes what was written, because it is wrong. The next byte is the first one again.
+    /// Discards the written bytes after they turned out to be wrong, and restarts at offset 0.
     public void reset() throws IOException {
         var _ = channel.truncate(0);
         hash.reset();
         offset = 0;
     }
 
-    /// Completes the blob.
+    /// Verifies the digest, and adds the blob to containerd's content store.
     ///
-    /// @throws ContainersException INVALID if its digest is another
+    /// @throws ContainersException INVALID if the digest does not match
     public void commit(String digest) throws IOException {
         String actual = digest();
         if (!actual.equals(digest)) {
@@ -117,9 +123,9 @@ public final class BlobFile implements AutoCloseable {
         moveToContentStore(actual);
     }
 
-    /// Completes the blob, whatever its digest is.
+    /// Adds the blob to containerd's content store without comparing against an expected digest.
     ///
-    /// @return its digest
+    /// @return the computed digest
     String commitUnverified() throws IOException {
         String actual = digest();
         moveToContentStore(actual);
@@ -145,7 +151,8 @@ public final class BlobFile implements AutoCloseable {
         }
     }
 
-    /// Links the file into containerd's directory. It also keeps its own name until containerd knows the blob.
+    /// Hard-links a file read-only into containerd's content directory, if possible. The original name stays until
+    /// containerd has registered the blob.
     static void link(Path file, Path place) throws IOException {
         Files.createDirectories(place.getParent());
         var _ = Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("r--r--r--"));
@@ -165,7 +172,7 @@ public final class BlobFile implements AutoCloseable {
         }
     }
 
-    /// An incomplete blob with a known digest remains for the next attempt.
+    /// Closes the file. An incomplete blob with a known digest is kept for the next attempt.
     @Override
     public void close() throws IOException {
         try {

@@ -9,7 +9,7 @@ import io.panal.kernel.system.BlockInput;
 import java.io.IOException;
 import java.io.InputStream;
 
-/// Reads a blob from containerd in pieces. Closing it early cancels the transfer.
+/// Streams a blob from containerd in chunks. Closing the stream early cancels the transfer.
 final class BlobInput extends BlockInput {
     private final BlockingClientCall<?, ReadContentResponse> chunks;
     private InputStream currentChunk = InputStream.nullInputStream();

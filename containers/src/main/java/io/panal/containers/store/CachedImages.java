@@ -11,10 +11,11 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 
-/// The images that the daemon has pulled by itself and may remove again, with the time of their last use.
+/// Tracks the images that the daemon has pulled automatically and may garbage-collect, with the time of each
+/// image's last use.
 ///
-/// Each has an empty file, whose time is that of its last use. An image without a file is its user's, so a lost
-/// file loses no image. Safe for concurrent use.
+/// Each such image has an empty marker file, whose modification time is the last use. An image without a marker
+/// belongs to the user, so losing a marker never loses an image. Thread-safe.
 public final class CachedImages {
     private final Path directory;
 
@@ -34,6 +35,7 @@ public final class CachedImages {
         return directory.resolve(digest.replace(':', '-'));
     }
 
+    /// Marks an image as eligible for garbage collection, with the current time as its last use.
     synchronized void add(String digest) throws ContainersException {
         try {
             Files.createDirectories(directory);
@@ -44,12 +46,13 @@ public final class CachedImages {
         lastUses.put(digest, Instant.now());
     }
 
-    /// Notes a use of an image, if it is one of these.
+    /// Sets an image's last use to the current time; does nothing for an untracked image.
     public synchronized void recordUse(String digest) {
         lastUses.replace(digest, Instant.now());
     }
 
-    /// From now on the image is its user's, also after a power failure.
+    /// Stops tracking an image, so that the image belongs to the user and is not garbage-collected. The change
+    /// survives a power failure.
     public synchronized void untrack(String digest) throws ContainersException {
         if (lastUses.containsKey(digest)) {
             try {
@@ -65,7 +68,7 @@ public final class CachedImages {
         return lastUse.equals(lastUses.get(digest));
     }
 
-    /// The last use of each image, by its digest. Also stores these times for the next daemon.
+    /// Returns the last use of each tracked image by digest, and also persists these times for the next daemon.
     public synchronized Map<String, Instant> lastUses() throws IOException {
         for (var use : lastUses.entrySet()) {
             Path file = file(use.getKey());

@@ -3,14 +3,14 @@ package io.panal.containers.store;
 import java.util.HexFormat;
 import java.util.stream.Stream;
 
-/// The compression of a layer.
+/// The compression format of an image layer.
 public enum Compression {
-    /// Not compressed.
+    /// A plain tar archive without compression.
     NONE("", ""),
     GZIP("1f8b", "+gzip"),
     ZSTD("28b52ffd", "+zstd");
 
-    /// Number of bytes at the beginning of a blob that show its compression.
+    /// The number of leading bytes of a blob that suffice to detect the compression.
     public static final int MAGIC_BYTES_MAX = 4;
 
     private static final String TAR_MEDIA_TYPE = "application/vnd.oci.image.layer.v1.tar";
@@ -18,13 +18,17 @@ public enum Compression {
     private final String magicHex;
     private final String mediaTypeSuffix;
 
-    /// @param magicHex first bytes of a compressed blob, in hexadecimal
+    /// Defines a format by its magic number and media type suffix.
+    ///
+    /// @param magicHex the first bytes of a compressed blob, in hexadecimal
     Compression(String magicHex, String mediaTypeSuffix) {
         this.magicHex = magicHex;
         this.mediaTypeSuffix = mediaTypeSuffix;
     }
 
-    /// @param head the first bytes of a layer
+    /// Detects a layer's compression from the magic number; returns [#NONE] if no format matches.
+    ///
+    /// @param head the first bytes of the layer
     public static Compression of(byte[] head) {
         String text = HexFormat.of().formatHex(head);
         return Stream.of(GZIP, ZSTD)
@@ -33,7 +37,7 @@ public enum Compression {
                 .orElse(NONE);
     }
 
-    /// The layer's media type in OCI's manifests.
+    /// Returns the OCI media type of a layer with this compression.
     public String mediaType() {
         return TAR_MEDIA_TYPE + mediaTypeSuffix;
     }

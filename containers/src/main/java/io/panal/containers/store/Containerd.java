@@ -43,11 +43,12 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/// A connection to containerd, in Panal's namespace. It survives restarts of containerd.
+/// A gRPC connection to containerd in Panal's namespace, which survives restarts of containerd.
 ///
-/// It uses Netty's NIO transport over the JDK's unix sockets, which needs no native library.
+/// Uses Netty's NIO transport over the JDK's unix sockets, which needs no native library.
 public final class Containerd implements AutoCloseable {
-    /// Panal's namespace. It separates Panal's objects from those of other programs that use the same containerd.
+    /// The containerd namespace that separates Panal's objects from the objects of other clients of the same
+    /// containerd.
     public static final String NAMESPACE = "panal";
 
     public static final String SNAPSHOTTER = "overlayfs";
@@ -85,7 +86,7 @@ public final class Containerd implements AutoCloseable {
         namespacedChannel = ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
     }
 
-    /// Connects, and creates Panal's namespace if it does not exist.
+    /// Connects to containerd, and creates Panal's namespace if missing.
     ///
     /// @param socket the socket of containerd, which must respond within a minute
     public static Containerd connect(Path socket) throws ContainersException {
@@ -113,23 +114,26 @@ public final class Containerd implements AutoCloseable {
         }
     }
 
+    /// Returns the path of containerd's unix socket.
     public Path socket() {
         return socket;
     }
 
-    /// Where a container's root is mounted on this host while it has a task.
+    /// Returns the host path at which a container's root file system is mounted while the container has a
+    /// containerd task.
     public Path taskRoot(String id) {
         return socket.resolveSibling(Path.of("io.containerd.runtime.v2.task", NAMESPACE, id, "rootfs"));
     }
 
-    /// The version that containerd reports.
+    /// Queries containerd for its version.
     public String version() throws ContainersException {
         return call(() -> withDefaultTimeout(VersionGrpc.newBlockingStub(channel))
                 .version(Empty.getDefaultInstance())
                 .getVersion());
     }
 
-    /// Whether containerd responds. If there is no connection, this tries to connect at once.
+    /// Returns whether containerd responds within 2 seconds. Without a connection, skips the backoff and
+    /// reconnects at once.
     public boolean isResponding() {
         channel.resetConnectBackoff();
         try {
@@ -142,7 +146,8 @@ public final class Containerd implements AutoCloseable {
         }
     }
 
-    /// As [#isResponding], but waits longer, because a busy host is no failure.
+    /// Returns whether containerd responds within 4 seconds. Waits longer than [#isResponding], because a busy
+    /// host is not a failure.
     public boolean isHealthy() {
         try {
             var _ = VersionGrpc.newBlockingStub(channel)
@@ -156,18 +161,22 @@ public final class Containerd implements AutoCloseable {
         }
     }
 
+    /// Returns the coordinator for containers that share a shim process.
     public ShimGroups shims() {
         return shims;
     }
 
+    /// Returns a stub of containerd's Containers service, with a deadline 60 seconds from now.
     public ContainersBlockingStub containers() {
         return withDefaultTimeout(ContainersGrpc.newBlockingStub(namespacedChannel));
     }
 
+    /// Returns a stub of containerd's Tasks service, with a deadline 60 seconds from now.
     public TasksBlockingStub tasks() {
         return withDefaultTimeout(TasksGrpc.newBlockingStub(namespacedChannel));
     }
 
+    /// Returns a stub of containerd's Snapshots service, with a deadline 60 seconds from now.
     public SnapshotsBlockingStub snapshots() {
         return withDefaultTimeout(SnapshotsGrpc.newBlockingStub(namespacedChannel));
     }
@@ -180,7 +189,8 @@ public final class Containerd implements AutoCloseable {
         return withDefaultTimeout(LeasesGrpc.newBlockingStub(namespacedChannel));
     }
 
-    /// Without a deadline, because the stream may last for any time.
+    /// Returns a stub of containerd's Events service, without a deadline, because a subscription lasts
+    /// indefinitely.
     public EventsBlockingStub events() {
         return EventsGrpc.newBlockingStub(namespacedChannel);
     }
@@ -198,7 +208,8 @@ public final class Containerd implements AutoCloseable {
         return withLongTimeout(DiffGrpc.newBlockingStub(namespacedChannel));
     }
 
-    /// The same stub, but a lease protects the objects that it creates from garbage collection.
+    /// Returns a copy of a stub whose newly created objects are protected from garbage collection by a containerd
+    /// lease.
     static <S extends AbstractStub<S>> S withLease(S stub, String lease) {
         var headers = new Metadata();
         headers.put(LEASE_HEADER, lease);
@@ -213,7 +224,7 @@ public final class Containerd implements AutoCloseable {
         return stub.withWaitForReady().withDeadlineAfter(LONG_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
-    /// Makes a call, and converts containerd's errors to [ContainersException].
+    /// Runs a gRPC call, and converts containerd's errors to [ContainersException].
     public static <T> T call(Supplier<T> call) throws ContainersException {
         try {
             return call.get();
@@ -225,7 +236,7 @@ public final class Containerd implements AutoCloseable {
         }
     }
 
-    /// As [#call], but succeeds if the object does not exist.
+    /// Runs a gRPC call like [#call], but succeeds if the object does not exist, which makes removals idempotent.
     public static void callIgnoringMissing(Supplier<?> call) throws ContainersException {
         try {
             var _ = call(call);

@@ -27,10 +27,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Panal's own containerd process, with its own directories and socket.
+/// Starts and supervises Panal's private containerd process, which has separate directories and a separate socket.
 ///
-/// It runs in a session of its own, so it survives the end of the daemon. The next daemon finds it by its pid
-/// file. If it dies, it is started again; its containers continue meanwhile, because each has a shim.
+/// containerd runs in a new session, and so survives the daemon's exit. The next daemon finds the process by the
+/// PID file. After a crash, containerd is restarted; the containers keep running under their shims.
 public final class ContainerdProcess implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ContainerdProcess.class.getName());
     private static final Set<String> SYSTEMD_VARIABLES =
@@ -66,20 +66,21 @@ public final class ContainerdProcess implements AutoCloseable {
         LastingThreads.platform("containerd-watch").start(this::restartOnExit);
     }
 
-    /// Starts or adopts the containerd of these directories, and returns when it responds. Waits as long as it
-    /// uses the processor or the disk, and 30 seconds more.
+    /// Starts or adopts the containerd of these directories, and returns when containerd responds. Times out after
+    /// 30 seconds in which containerd uses neither CPU nor disk.
     ///
-    /// @param data containerd stores images and snapshots in its directory `containerd`; must not be on an overlay
-    ///     file system
-    /// @param run its directory `containerd` contains the socket and what may be lost at a reboot
+    /// @param data the directory whose subdirectory `containerd` stores images and snapshots; must not be on an
+    ///     overlay file system
+    /// @param run the directory whose subdirectory `containerd` holds the socket and the state that a reboot may
+    ///     erase
     public static ContainerdProcess start(Path data, Path run) throws IOException {
         return new ContainerdProcess(data.resolve("containerd"), run.resolve("containerd"));
     }
 
-    /// Connects to this containerd.
+    /// Opens a gRPC connection to this containerd.
     ///
-    /// @throws IOException if containerd could not open its database. It is ended then, because it never tries
-    ///     again, and the daemon after the repair would adopt it
+    /// @throws IOException if containerd could not open its database. containerd is then stopped, because
+    ///     containerd never retries, and the next daemon would adopt the broken process after the repair
     public Containerd connect() throws IOException {
         try {
             return Containerd.connect(socket());
@@ -92,7 +93,8 @@ public final class ContainerdProcess implements AutoCloseable {
         }
     }
 
-    /// containerd 1.6 listens even if a plugin has failed, and tells the reason only to its log.
+    /// Builds an error message from containerd's log after a required plugin failed to load. containerd 1.6
+    /// listens despite a failed plugin, and reports the cause only in the log.
     private String describePluginFailure(ContainersException refused) throws IOException {
         Path log = stateDirectory.resolve("containerd.log");
         Optional<String> cause;
@@ -112,21 +114,23 @@ public final class ContainerdProcess implements AutoCloseable {
                 then be made again; volumes and the containers' log files stay. See %s""".formatted(rootDirectory.resolve(DATABASE_PLUGIN).resolve("meta.db"), cause.get(), rootDirectory, log);
     }
 
-    /// The path of containerd's socket.
+    /// Returns the path of containerd's unix socket.
     public Path socket() {
         return stateDirectory.resolve("containerd.sock");
     }
 
+    /// Returns the PID of the current containerd process, which changes after a restart.
     public long pid() {
         return process.pid();
     }
 
-    /// Stops watching the process without ending it, because the daemon stops but its containers continue.
+    /// Stops supervising containerd and leaves the process running, for a daemon shutdown that keeps the
+    /// containers.
     public void stopSupervising() {
         stopping = true;
     }
 
-    /// Ends containerd. Its containers continue.
+    /// Stops containerd with SIGTERM, or SIGKILL after 10 seconds. The containers keep running.
     @Override
     public void close() throws IOException {
         stopping = true;
@@ -163,7 +167,8 @@ public final class ContainerdProcess implements AutoCloseable {
                 : Optional.empty();
     }
 
-    /// The kernel may have given the pid to another process in the meantime.
+    /// Returns whether a process runs with this containerd's configuration file. The kernel may have reused the
+    /// stored PID for another process.
     private boolean isOwnContainerd(ProcessHandle candidate) {
         return CommandLines.of(candidate).contains(configuration().toString());
     }
@@ -212,7 +217,8 @@ public final class ContainerdProcess implements AutoCloseable {
         }
     }
 
-    /// containerd opens its socket when all its plugins are ready.
+    /// Returns whether containerd accepts connections. containerd opens the socket only when all plugins are
+    /// ready.
     private boolean isListening() {
         try (var channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
             return channel.connect(UnixDomainSocketAddress.of(socket()));

@@ -4,10 +4,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// Writes the configuration file of Panal's containerd.
+/// Generates the `config.toml` of Panal's containerd.
 final class ContainerdSettings {
-    /// Plugins that Panal does not use and that cost start time and memory: those for Kubernetes, other
-    /// snapshotters, tracing. The names are those of 1.6 and 2.x; containerd ignores unknown ones.
+    /// The unused plugins that would cost startup time and memory: Kubernetes support, other snapshotters and
+    /// tracing. The list has the names of both 1.6 and 2.x; containerd ignores unknown names.
     private static final List<String> DISABLED_PLUGINS = List.of(
             "io.containerd.grpc.v1.cri",
             "io.containerd.cri.v1.images",

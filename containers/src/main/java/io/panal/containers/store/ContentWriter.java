@@ -11,9 +11,9 @@ import io.panal.containerd.content.WriteContentResponse;
 import io.panal.containers.plan.ContainersException;
 import org.jspecify.annotations.Nullable;
 
-/// Writes a blob into containerd's store, and continues where an earlier attempt has stopped.
+/// Uploads a blob to containerd's content store, resuming an earlier attempt if possible.
 ///
-/// Only one thread may use it. If it is closed before [#commit], the written bytes remain for the next attempt.
+/// Not thread-safe. If the writer is closed before [#commit], the written bytes remain for the next attempt.
 public final class ContentWriter implements AutoCloseable {
     private static final long BACKOFF_MILLIS_MIN = 5;
     private static final long BACKOFF_MILLIS_MAX = 200;
@@ -37,8 +37,8 @@ public final class ContentWriter implements AutoCloseable {
         awaitWriteLock();
     }
 
-    /// Reads how much of the blob exists. If another writer is active, waits for it, because the blob is usually
-    /// complete afterwards.
+    /// Retries with backoff until no other writer holds the blob, and reads the offset to resume from. The blob is
+    /// usually complete after such a wait.
     private void awaitWriteLock() throws ContainersException {
         for (long pause = BACKOFF_MILLIS_MIN; isLocked(); pause = Math.min(2 * pause, BACKOFF_MILLIS_MAX)) {
             try {
@@ -50,9 +50,9 @@ public final class ContentWriter implements AutoCloseable {
         }
     }
 
-    /// Reads how much of the blob exists.
+    /// Queries the upload's status, and updates the offset and the finished flag.
     ///
-    /// @return whether another writer is active
+    /// @return whether another writer holds the blob
     private boolean isLocked() throws ContainersException {
         try {
             send(WriteAction.STAT, ByteString.EMPTY);
@@ -73,24 +73,27 @@ public final class ContentWriter implements AutoCloseable {
         return false;
     }
 
-    /// @param digest `sha256:` and 64 hexadecimal digits
+    /// Opens an upload of a blob, waiting for any other writer of the same digest.
+    ///
+    /// @param digest the expected digest: `sha256:` and 64 hexadecimal digits
     /// @param sizeBytes the size of the whole blob
     static ContentWriter open(ContentBlockingV2Stub stub, String digest, long sizeBytes) throws ContainersException {
         return new ContentWriter(stub, "panal-" + digest, digest, sizeBytes);
     }
 
-    /// The position of the next byte. It is not zero if an earlier attempt has written some, and the blob's size
-    /// if the blob already exists.
+    /// Returns the position of the next byte to write: above 0 for a resumed upload, and the blob's size if the
+    /// blob already exists.
     public long offset() {
         return offset;
     }
 
-    /// Whether the whole blob is in the store.
+    /// Returns whether the whole blob is in the content store.
     public boolean isFinished() {
         return finished;
     }
 
-    /// Appends bytes. Returns when containerd has received them, so that a slow disk slows down the sender.
+    /// Appends bytes, and blocks until containerd acknowledges the write, so that a slow disk applies backpressure
+    /// to the sender.
     public void write(byte[] bytes, int start, int length) throws ContainersException {
         int sent = 0;
         while (sent < length) {
@@ -101,9 +104,9 @@ public final class ContentWriter implements AutoCloseable {
         }
     }
 
-    /// Completes the blob.
+    /// Finishes the upload, which makes the blob available. Idempotent.
     ///
-    /// @throws ContainersException INVALID if its digest is another
+    /// @throws ContainersException INVALID if the digest or size does not match
     public void commit() throws ContainersException {
         if (finished) {
             return;
@@ -154,7 +157,7 @@ public final class ContentWriter implements AutoCloseable {
         return response;
     }
 
-    /// @return null at the end of the call
+    /// Reads containerd's next response; returns null at the end of the stream.
     private @Nullable WriteContentResponse readResponse() throws ContainersException {
         try {
             return call.read();
@@ -167,6 +170,7 @@ public final class ContentWriter implements AutoCloseable {
         }
     }
 
+    /// Restores the thread's interrupt flag, and returns the exception to throw.
     private static ContainersException interruptFailure() {
         Thread.currentThread().interrupt();
         return new ContainersException(ContainersException.Reason.UNAVAILABLE, "interrupted");

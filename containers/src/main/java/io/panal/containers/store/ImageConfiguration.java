@@ -5,13 +5,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The configuration of an image: what it contains, and defaults for its containers.
+/// The parsed configuration of an image: platform, layers, and defaults for containers.
 ///
-/// @param id digest of this configuration, which Docker shows as the image's id
-/// @param layers digests of the uncompressed layers, lowest first
-/// @param volumes paths for which containers get a volume
-/// @param ports the ports, as the image's maker wrote them; [io.panal.core.text.ExposedPorts] reads them
-/// @param steps the length of its history, which only [ImageStore#readConfigurationJson] has
+/// @param id the digest of this configuration, which Docker shows as the image ID
+/// @param layers the digests of the uncompressed layers, lowest first
+/// @param volumes the paths for which containers get a volume
+/// @param ports the exposed ports as the image's author wrote them; parsed by [io.panal.core.text.ExposedPorts]
+/// @param steps the number of history entries; the history itself is available only from
+///     [ImageStore#readConfigurationJson]
 public record ImageConfiguration(
         String id,
         String architecture,
@@ -24,7 +25,8 @@ public record ImageConfiguration(
         Map<String, String> labels,
         Optional<HealthPlan> health,
         int steps) {
-    /// Defaults for a container's process.
+    /// An image's defaults for a container's process: `ENTRYPOINT`, `CMD`, `ENV`, `WORKDIR`, `USER` and
+    /// `STOPSIGNAL`.
     public record ImageProcess(
             List<String> entrypoint,
             List<String> command,

@@ -16,23 +16,24 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
-/// Reads an image's manifest and configuration, in the formats of OCI and Docker.
+/// Parses an image's manifest and configuration, in the OCI and Docker formats.
 ///
 /// Source: opencontainers/image-spec, `manifest.md` and `config.md`. The health check is Docker's extension.
 public final class ImageDocuments {
-    /// A blob in a manifest or index.
+    /// A descriptor by which a manifest or index refers to a blob.
     record Blob(String mediaType, String digest, long sizeBytes) {}
 
-    /// The manifest of one platform.
+    /// An image's manifest for a single platform: the descriptors of the configuration and the layers.
     record Manifest(Blob configuration, List<Blob> layers) {}
 
+    /// Limits the size of a manifest or index that is parsed.
     static final int LARGEST_BYTES = io.panal.images.manifest.Manifest.LARGEST_BYTES;
 
     private static final String OCI_MANIFEST = "application/vnd.oci.image.manifest.v1+json";
 
     private ImageDocuments() {}
 
-    /// @return empty if the document is an index, which has no configuration
+    /// Parses an image manifest; returns empty if the document is an index, which has no configuration.
     static Optional<Manifest> parseManifest(byte[] json) {
         var tree = parseJson(json);
         if (!tree.has("config")) {
@@ -45,12 +46,12 @@ public final class ImageDocuments {
         return Optional.of(new Manifest(blob(tree.path("config")), List.copyOf(layers)));
     }
 
-    /// The media type in a manifest; OCI's if the manifest has none.
+    /// Returns the `mediaType` field of a manifest or index, with the OCI manifest type as the default.
     static String mediaType(byte[] json) {
         return parseJson(json).path("mediaType").asString(OCI_MANIFEST);
     }
 
-    /// The manifests in an index.
+    /// Returns the descriptors of the manifests in an image index.
     static List<Blob> parseIndex(byte[] json) {
         return parseJson(json)
                 .path("manifests")
@@ -90,7 +91,8 @@ public final class ImageDocuments {
                 tree.path("history").size());
     }
 
-    /// Estimates the memory that the store, and a list of images with their parents, need for an image.
+    /// Estimates the heap that an image's metadata takes in the store's cache and in a listing of images with
+    /// their parents.
     static long memoryBytes(Manifest manifest, ImageConfiguration image, String mediaType) {
         var process = image.process();
         var blobs = Stream.concat(Stream.of(manifest.configuration()), manifest.layers().stream());
@@ -148,9 +150,12 @@ public final class ImageDocuments {
         return texts;
     }
 
-    /// The name of each layer's snapshot (ChainID). It depends on the layer and all below it.
+    /// Computes each layer's ChainID, which names the layer's snapshot and depends on the layer and all lower
+    /// layers.
     ///
     /// Source: image-spec `config.md`, "Layer ChainID".
+    ///
+    /// @param layers the digests of the uncompressed layers, lowest first
     public static List<String> chainIds(List<String> layers) {
         var chain = new ArrayList<String>();
         for (var layer : layers) {
@@ -160,11 +165,13 @@ public final class ImageDocuments {
         return List.copyOf(chain);
     }
 
+    /// Returns the SHA-256 digest of the content, in the form `sha256:HEX`.
     public static String digest(byte[] content) {
         return "sha256:" + HexFormat.of().formatHex(Hashes.sha256().digest(content));
     }
 
-    /// containerd's labels on a manifest, which protect the configuration and the layers from garbage collection.
+    /// Returns the containerd labels for a manifest that protect the configuration and the layers from garbage
+    /// collection.
     static Map<String, String> gcLabels(Manifest manifest) {
         var labels = new LinkedHashMap<String, String>();
         labels.put(
@@ -176,7 +183,8 @@ public final class ImageDocuments {
         return labels;
     }
 
-    /// As [#gcLabels], for the manifests of an index that this host has.
+    /// Returns the containerd labels for an index that protect the locally stored manifests from garbage
+    /// collection.
     static Map<String, String> gcLabels(Stream<Blob> manifests) {
         var labels = new LinkedHashMap<String, String>();
         manifests.forEach(blob -> labels.put("containerd.io/gc.ref.content.m." + labels.size(), blob.digest()));

@@ -35,8 +35,8 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Adds an image to the store. A lease protects its blobs from garbage collection until the import is closed;
-/// after [#complete], the image's names do.
+/// Adds an image to the store. A containerd lease protects the blobs from garbage collection until the import is
+/// closed; after [#complete], the image's names protect the blobs.
 public final class ImageImport implements AutoCloseable {
     private static final String OCI_MANIFEST = "application/vnd.oci.image.manifest.v1+json";
     private static final String LEASE_PREFIX = "panal-import-";
@@ -60,10 +60,10 @@ public final class ImageImport implements AutoCloseable {
         var _ = Containerd.call(() -> containerd.leases().create(request));
     }
 
-    /// Ends the imports of an earlier daemon, whose leases would keep their layers on the disk for a day.
+    /// Deletes the import leases of a previous daemon, which would otherwise keep layers on disk for a day.
     ///
     /// Waits for the garbage collection: after a power failure, containerd may list blobs of these imports that
-    /// have no file, and the next import would rely on them.
+    /// have no file, and the next import would rely on such blobs.
     static void deleteStaleLeases(Containerd containerd) throws ContainersException {
         var leases = Containerd.call(() -> containerd.leases().list(ListRequest.getDefaultInstance()));
         for (var lease : leases.getLeasesList()) {
@@ -82,7 +82,7 @@ public final class ImageImport implements AutoCloseable {
         Containerd.callIgnoringMissing(() -> containerd.leases().delete(request));
     }
 
-    /// Protects a blob that the store already has, such as one of an image that is being removed.
+    /// Adds an existing blob to this import's lease, so that the blob survives even the removal of its image.
     ///
     /// @return false if the blob is missing
     public boolean retain(String digest) throws ContainersException {
@@ -91,7 +91,7 @@ public final class ImageImport implements AutoCloseable {
             return false;
         }
         addToLease("content", digest);
-        // containerd may have collected it before the lease had it.
+        // containerd may have garbage-collected the blob before the lease was updated.
         return store.size(digest).isPresent();
     }
 
@@ -108,12 +108,12 @@ public final class ImageImport implements AutoCloseable {
         return ContentWriter.open(Containerd.withLease(containerd.contentStreams(), lease), digest, sizeBytes);
     }
 
-    /// Opens a missing blob for writing, and continues where an earlier attempt has stopped.
+    /// Opens a file to receive a missing blob, resuming an earlier attempt if possible.
     public BlobFile openBlobFile(String digest) throws IOException {
         return store.openBlobFile(this, Optional.of(digest));
     }
 
-    /// Writes a small blob.
+    /// Writes a small blob from memory, unless the blob already exists.
     public void write(String digest, byte[] content) throws ContainersException {
         try (var writer = write(digest, content.length)) {
             if (!writer.isFinished()) {
@@ -124,10 +124,10 @@ public final class ImageImport implements AutoCloseable {
         }
     }
 
-    /// Unpacks the image and names it. All its blobs must already be written.
+    /// Unpacks and tags an image whose blobs are all written. The image is exempt from automatic removal.
     ///
-    /// @param names full names for the image
-    /// @param root digest of the manifest, or of the index that contains it
+    /// @param names the fully qualified names for the image
+    /// @param root the digest of the manifest, or of the index that contains the manifest
     /// @param mediaType the media type of `root`
     /// @param manifestDigest the digest of the platform's manifest; equal to `root` without an index
     public StoredImage complete(List<String> names, String root, String mediaType, String manifestDigest)
@@ -136,8 +136,8 @@ public final class ImageImport implements AutoCloseable {
         return unpackAndTag(names, root, mediaType, manifestDigest);
     }
 
-    /// As [#complete], for an image from elsewhere: if this host does not have it yet, it is one of the
-    /// [CachedImages].
+    /// Unpacks and tags a downloaded image like [#complete]. An image that is new to this host is added to
+    /// [CachedImages], and so may be garbage-collected.
     public StoredImage completePulled(List<String> names, String root, String mediaType, String manifestDigest)
             throws ContainersException {
         boolean isNew = store.nameOf(root).isEmpty();
@@ -170,7 +170,8 @@ public final class ImageImport implements AutoCloseable {
         return store.describe(root);
     }
 
-    /// Unpacks each layer as soon as it and those below it have arrived. [#completePulled] then finds them.
+    /// Unpacks each layer as soon as the layer and all lower layers are downloaded. [#completePulled] then reuses
+    /// the snapshots.
     public void unpackWhileDownloading(String manifestDigest, ContentSink.Downloads downloads) throws IOException {
         try {
             var manifest = manifest(manifestDigest);
@@ -209,6 +210,7 @@ public final class ImageImport implements AutoCloseable {
         return configuration;
     }
 
+    /// Sets the garbage collection labels on an image's manifest and index, and unpacks the layers.
     private void labelAndUnpack(String root, String manifestDigest) throws ContainersException {
         var manifest = manifest(manifestDigest);
         var configuration = configuration(manifestDigest, manifest);
@@ -221,18 +223,18 @@ public final class ImageImport implements AutoCloseable {
         unpack(manifest, configuration);
     }
 
-    /// Adds an uncompressed archive as a layer.
+    /// Stores an uncompressed tar file as a layer blob.
     public ImageLayer addLayer(Path archive) throws IOException {
         try (var in = Files.newInputStream(archive)) {
             return addLayer(in, Files.size(archive), Optional.empty());
         }
     }
 
-    /// Adds a layer, compressed or not.
+    /// Stores a layer blob from a stream, detecting the compression.
     ///
-    /// @param content may continue after the layer
+    /// @param content the stream, which may continue after the layer
     /// @param sizeBytes the size of the layer
-    /// @param unpacked digest of the uncompressed layer; empty if the layer is not compressed
+    /// @param unpacked the digest of the uncompressed layer; empty if the layer is not compressed
     public ImageLayer addLayer(InputStream content, long sizeBytes, Optional<String> unpacked) throws IOException {
         var compression = Compression.NONE;
         var piece = new byte[CHUNK_BYTES];
@@ -253,13 +255,14 @@ public final class ImageImport implements AutoCloseable {
         }
     }
 
-    /// Writes a layer's archive.
+    /// A callback that produces a layer's tar archive.
     @FunctionalInterface
     public interface LayerSource {
+        /// Writes the layer's tar archive to the stream.
         void write(OutputStream out) throws IOException;
     }
 
-    /// Adds a layer while it is written.
+    /// Stores a layer blob while the callback produces the archive.
     public ImageLayer addLayer(LayerSource source) throws IOException, InterruptedException {
         try (var out = new LayerOutput(store.openBlobFile(this, Optional.empty()))) {
             source.write(out);
@@ -267,8 +270,8 @@ public final class ImageImport implements AutoCloseable {
         }
     }
 
-    /// Uses a stopped container's files as those of a new layer, instead of writing them again. The container has
-    /// no files afterwards.
+    /// Commits a stopped container's snapshot as the unpacked form of a new layer, instead of writing the files
+    /// again. The container has no files afterwards.
     ///
     /// @param parent the layers below, lowest first
     public void commitSnapshot(String container, List<ImageLayer> parent, ImageLayer layer) throws ContainersException {
@@ -292,11 +295,10 @@ public final class ImageImport implements AutoCloseable {
         }
     }
 
-    /// Creates a layer from the differences between two file systems. It is not compressed; only a push compresses
-    /// layers.
+    /// Creates an uncompressed layer from the differences between two file systems. Only a push compresses layers.
     ///
-    /// @param left mounts of the file system below the layer
-    /// @param right mounts of the file system that contains the changes
+    /// @param left the mounts of the file system below the layer
+    /// @param right the mounts of the file system that contains the changes
     public ImageLayer createDiffLayer(List<Mount> left, List<Mount> right) throws ContainersException {
         var type = Compression.NONE.mediaType();
         var request = DiffRequest.newBuilder()
@@ -314,10 +316,10 @@ public final class ImageImport implements AutoCloseable {
         return new ImageLayer(type, blob.getDigest(), unpacked, blob.getSize());
     }
 
-    /// Creates an image from existing layers.
+    /// Creates and tags an image from existing layers.
     ///
-    /// @param layers lowest first
-    /// @param configuration the configuration without its layers, which are added
+    /// @param layers the layers, lowest first
+    /// @param configuration the image configuration; `rootfs` is filled in from the layers
     public StoredImage createImage(List<ImageLayer> layers, ObjectNode configuration, List<String> names)
             throws ContainersException {
         var document = configuration.deepCopy();
@@ -328,15 +330,17 @@ public final class ImageImport implements AutoCloseable {
         return createImage(layers, JsonMapper.shared().writeValueAsBytes(document), names);
     }
 
-    /// Creates an image from existing layers.
+    /// Creates and tags an image from existing layers and a serialized configuration.
     ///
-    /// @param layers lowest first
-    /// @param config stored unchanged, because its digest is the image's id
+    /// @param layers the layers, lowest first
+    /// @param config the configuration, stored unchanged because its digest is the image ID
     public StoredImage createImage(List<ImageLayer> layers, byte[] config, List<String> names) throws ContainersException {
         return createImage(layers, config, names, _ -> {});
     }
 
-    /// @param editManifest changes the manifest before it is written
+    /// Creates and tags an image from existing layers, with a customized manifest.
+    ///
+    /// @param editManifest a callback that edits the manifest before serialization
     public StoredImage createImage(List<ImageLayer> layers, byte[] config, List<String> names, Consumer<ObjectNode> editManifest)
             throws ContainersException {
         var manifest = JsonMapper.shared().createObjectNode();
@@ -358,10 +362,11 @@ public final class ImageImport implements AutoCloseable {
                 names, ImageDocuments.digest(bytes), ImageDocuments.mediaType(bytes), ImageDocuments.digest(bytes));
     }
 
-    /// Creates an index that keeps all its images. The store shows it as the first of them.
+    /// Creates and tags a multi-platform index, which protects all listed images from garbage collection. The
+    /// store presents the index as the first image.
     ///
-    /// @param images each for another platform
-    /// @param editIndex changes the index before it is written
+    /// @param images the images, each for a different platform
+    /// @param editIndex a callback that edits the index before serialization
     public StoredImage createIndex(List<StoredImage> images, List<String> names, Consumer<ObjectNode> editIndex)
             throws ContainersException {
         var index =
@@ -417,7 +422,7 @@ public final class ImageImport implements AutoCloseable {
         var _ = Containerd.call(() -> containerd.content().update(request.build()));
     }
 
-    /// Ends the protection from garbage collection. containerd then deletes blobs that no image uses.
+    /// Deletes the import's lease. containerd then garbage-collects the blobs that no image uses.
     @Override
     public void close() throws ContainersException {
         store.onImportClosed(this);

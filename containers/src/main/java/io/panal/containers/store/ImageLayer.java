@@ -6,22 +6,23 @@ import java.util.stream.Stream;
 
 /// A layer of an image.
 ///
-/// @param digest the digest of its blob
-/// @param unpacked digest of the uncompressed archive; equal to `digest` if the blob is not compressed
+/// @param digest the digest of the layer's blob
+/// @param unpacked the digest of the uncompressed archive (DiffID); equal to `digest` if the blob is not
+///     compressed
 public record ImageLayer(String mediaType, String digest, String unpacked, long sizeBytes) {
     private static final String DOCKER_LAYER_TYPE = "application/vnd.docker.image.rootfs.diff.tar";
 
-    /// Docker's name for one of OCI's media types of layers.
+    /// Converts an OCI layer media type to Docker's equivalent.
     public static String dockerType(String oci) {
         return oci.replace(MediaType.OCI_LAYER + "+", DOCKER_LAYER_TYPE + ".").replace(MediaType.OCI_LAYER, DOCKER_LAYER_TYPE);
     }
 
-    /// Adds a layer on top of others.
+    /// Returns a copy of a list of layers with another layer on top.
     public static List<ImageLayer> withTopLayer(List<ImageLayer> layers, ImageLayer top) {
         return Stream.concat(layers.stream(), Stream.of(top)).toList();
     }
 
-    /// The same layer with OCI's media type, for images that are created here, whose manifests are OCI's.
+    /// Returns this layer with the OCI media type, because locally created images have OCI manifests.
     ImageLayer asOci() {
         return new ImageLayer(
                 mediaType.replace(DOCKER_LAYER_TYPE + ".", MediaType.OCI_LAYER + "+").replace(DOCKER_LAYER_TYPE, MediaType.OCI_LAYER),

@@ -1,4 +1,4 @@
 package io.panal.containers.store;
 
-/// The manifest of an image for one platform, which lists its layers.
+/// The descriptor of an image's manifest for a single platform. The manifest lists the layers.
 public record ImageManifest(String mediaType, String digest, long sizeBytes) {}

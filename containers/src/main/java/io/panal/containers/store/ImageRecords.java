@@ -8,13 +8,13 @@ import java.lang.System.Logger.Level;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/// Reads containerd's records of images, one for each name, however many there are.
+/// Lists containerd's image records (a record per name), even if the list exceeds gRPC's message size limit.
 ///
-/// containerd has no stream of them, and one message holds some 80,000. If they do not fit, this halves the list by
-/// the names' last characters until each part fits.
+/// containerd cannot stream the records, and a message holds about 80,000. A larger list is bisected by the names'
+/// last characters until each part fits.
 final class ImageRecords {
     private static final System.Logger LOG = System.getLogger(ImageRecords.class.getName());
-    /// Names consist of printable ASCII characters.
+    /// The lowest character in an image name; names consist of printable ASCII.
     private static final int NAME_CHAR_MIN = '!';
 
     private static final int NAME_CHAR_MAX = '~';
@@ -33,8 +33,8 @@ final class ImageRecords {
         }
     }
 
-    /// Reads the names that end with a character of a range, followed by `suffix`. They are too many for one
-    /// message.
+    /// Splits a query whose response was too large, and reads the parts. The query selects the names that end with
+    /// a character from `first` to `last`, followed by `suffix`.
     private void readHalves(int first, int last, String suffix) throws ContainersException {
         if (first < last) {
             int middle = (first + last) / 2;
@@ -49,13 +49,17 @@ final class ImageRecords {
         readPart(NAME_CHAR_MIN, NAME_CHAR_MAX, longer);
     }
 
+    /// Reads the records whose names end with a character from `first` to `last` and then `suffix`, splitting the
+    /// query if necessary.
     private void readPart(int first, int last, String suffix) throws ContainersException {
         if (!read(nameFilterRequest("[%s-%s]%s$".formatted(escapeCharacter(first), escapeCharacter(last), escapeString(suffix))))) {
             readHalves(first, last, suffix);
         }
     }
 
-    /// @return false if the answer does not fit into a message
+    /// Passes the records that match a request to the receiver.
+    ///
+    /// @return false if the response exceeds the message size limit
     private boolean read(ListImagesRequest request) throws ContainersException {
         try {
             Containerd.call(() -> containerd.images().list(request))
@@ -80,7 +84,8 @@ final class ImageRecords {
         return text.chars().mapToObj(ImageRecords::escapeCharacter).collect(Collectors.joining());
     }
 
-    /// The filter's quotes consume one of the two backslashes.
+    /// Returns a character as a hexadecimal regex escape for a containerd filter. The backslash is doubled,
+    /// because the filter's quoting consumes the first.
     private static String escapeCharacter(int character) {
         return "\\\\x%02x".formatted(character);
     }

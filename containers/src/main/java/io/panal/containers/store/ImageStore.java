@@ -45,19 +45,19 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 
-/// The images on this host: names, blobs and unpacked layers, which containerd stores. Start at [#find], and at
-/// [#beginImport] to add an image.
+/// Provides this host's images: the names, blobs and unpacked layers that containerd stores. Start at [#find], and
+/// at [#beginImport] to add an image.
 ///
-/// Callers resolve short names; this class stores names unchanged. Safe for concurrent use.
+/// Callers resolve short names; this class stores names unchanged. Thread-safe.
 public final class ImageStore {
-    /// Prefix of names for the results of build steps. No registry has this name.
+    /// The prefix of the internal image names for results of build steps. No registry has this hostname.
     public static final String BUILD_STEP = "step.build.internal/";
 
-    /// Prefix of the name that each result of a build step has for itself. Its other names are keys of the cache,
-    /// which another build may take at any time.
+    /// The prefix of the unique image name of each build step's result. The result's other names are cache keys,
+    /// which another build may reassign at any time.
     public static final String BUILD_RESULT = BUILD_STEP + "result-";
 
-    /// Prefix of names for images without a name.
+    /// The prefix of the placeholder names for untagged (dangling) images.
     public static final String UNNAMED = "none.build.internal/";
 
     private static final System.Logger LOG = System.getLogger(ImageStore.class.getName());
@@ -65,30 +65,36 @@ public final class ImageStore {
     private static final Pattern DIGEST = Pattern.compile("[a-z0-9]{1,20}:[0-9a-f]{1,200}");
 
     private final Containerd containerd;
-    /// containerd's directory of complete blobs, with files `ALGORITHM/HEXADECIMAL` (1.0 to 2.1).
+    /// The directory in which containerd (1.0 to 2.1) keeps complete blobs, as files named
+    /// `ALGORITHM/HEXADECIMAL`.
     private final Path blobs;
     private final Path snapshots;
 
     private final PartialBlobs partial;
     private final CachedImages cached;
 
-    /// An import relies on the blobs and layers that it has found, so [#evict] waits for a time without imports.
+    /// The imports in progress. An import relies on existing blobs and layers, so [#evict] removes nothing unless
+    /// this set is empty.
     private final Set<ImageImport> activeImports = new HashSet<>();
 
-    /// Held to evict an image, and to begin what an eviction must not disturb.
+    /// Serializes the eviction of an image with the start of imports and with image lookups.
     private final ReentrantLock evictionLock = new ReentrantLock();
-    /// A copy of containerd's names, which only Panal changes in its namespace.
+    /// A cache of containerd's image names and targets, which stays valid because only Panal changes this
+    /// namespace.
     private final Map<String, Descriptor> names = new ConcurrentHashMap<>();
 
-    /// By digest of the manifest or index, whose content never changes. Lists of images share these values, so
-    /// the limit for their sum limits the lists too.
+    /// The parsed metadata of images, by the digest of the immutable manifest or index. Image listings share these
+    /// values, so the cache's memory limit also bounds the listings.
     private final Map<String, ImageMetadata> metadataCache = new ConcurrentHashMap<>();
 
     private final long cacheBytesMax;
     private final MemoryAccount.Claim memory =
             MemoryAccount.OF_DAEMON.open(new MemoryOwner("images", 100), "the settings");
 
-    /// @param descriptor the platform's manifest
+    /// The cached manifest, configuration and layer sizes of an image.
+    ///
+    /// @param descriptor the descriptor of the platform's manifest
+    /// @param memoryBytes the estimated heap size of this entry
     private record ImageMetadata(
             ImageManifest descriptor,
             Manifest manifest,
@@ -97,12 +103,16 @@ public final class ImageStore {
             Instant created,
             long memoryBytes) {}
 
+    /// Opens the store, with half of the daemon's memory account as the limit for cached metadata.
+    ///
     /// @param data the same directory as for [ContainerdProcess#start]
     public ImageStore(Containerd containerd, Path data) throws IOException {
         this(containerd, data, MemoryAccount.OF_DAEMON.capacityBytes() / 2);
     }
 
-    /// @param cacheBytesMax the memory for the descriptions of all images together
+    /// Opens the store, discards the unfinished imports of a previous daemon, and loads the image names.
+    ///
+    /// @param cacheBytesMax the memory limit for the cached metadata of all images together
     ImageStore(Containerd containerd, Path data, long cacheBytesMax) throws IOException {
         this.cacheBytesMax = cacheBytesMax;
         this.containerd = containerd;
@@ -119,7 +129,7 @@ public final class ImageStore {
         new ImageRecords(containerd, image -> names.put(image.getName(), image.getTarget())).readAll();
     }
 
-    /// Begins to add an image.
+    /// Starts adding an image. No image is evicted until the caller closes the returned import.
     public ImageImport beginImport() throws ContainersException {
         var imageImport = new ImageImport(containerd, this);
         try (var _ = HeldLock.lock(evictionLock)) {
@@ -134,11 +144,11 @@ public final class ImageStore {
         }
     }
 
-    /// Writes unpacked files to the disk. containerd records a layer without that, so after a power failure its files
-    /// would be empty for good.
+    /// Syncs the file system of the unpacked layers to disk. containerd records a layer without an fsync, so a
+    /// power failure would leave the layer's files permanently empty.
     void flushLayers() throws ContainersException {
         try (OpenFile directory = OpenFile.directory(snapshots)) {
-            // A virtual thread would hold its carrier meanwhile, which the layers on their way need.
+            // A virtual thread would pin its carrier during the sync, and so stall the layer downloads.
             var _ = SingleUseThread.run(() -> {
                 directory.syncFileSystem();
                 return directory;
@@ -148,8 +158,8 @@ public final class ImageStore {
         }
     }
 
-    /// Flushes the names of all blobs. containerd 1.6 flushes a blob's content and its own database, but not the
-    /// directory into which it renames the blob.
+    /// Fsyncs the blob directories. containerd 1.6 fsyncs a blob's content and the database, but not the directory
+    /// into which the blob is renamed.
     void flushBlobNames() throws ContainersException {
         try {
             for (Path algorithm : Directories.list(blobs)) {
@@ -160,14 +170,15 @@ public final class ImageStore {
         }
     }
 
-    /// The images that [#evict] may remove.
+    /// Returns the tracker of automatically pulled images, which [#evict] may remove.
     public CachedImages cached() {
         return cached;
     }
 
-    /// Removes a cached image with all its names.
+    /// Removes an automatically pulled image with all its names.
     ///
-    /// @return false if it was used after `lastUse`, has become its user's, or an import is in progress
+    /// @return false if the image was used after `lastUse` or now belongs to the user, or if an import is in
+    ///     progress
     public boolean evict(String digest, Instant lastUse) throws ContainersException {
         try (var _ = HeldLock.lock(evictionLock)) {
             if (!activeImports.isEmpty() || !cached.isUnusedSince(digest, lastUse)) {
@@ -180,7 +191,8 @@ public final class ImageStore {
         }
     }
 
-    /// Looks a name up for somebody who is about to use its image, which then stays for a while.
+    /// Looks up an image name and records a use, which postpones the image's eviction; returns null for an unknown
+    /// name.
     private @Nullable Descriptor findAndRecordUse(String name) {
         try (var _ = HeldLock.lock(evictionLock)) {
             var target = names.get(name);
@@ -191,7 +203,7 @@ public final class ImageStore {
         }
     }
 
-    /// What an image takes on the disk, in bytes: its blobs by digest, and its unpacked layers by their chain.
+    /// Returns an image's disk usage in bytes: the blobs by digest, and the unpacked layers by ChainID.
     public Map<String, Long> diskUsageByPart(StoredImage image) throws ContainersException {
         var known = cachedMetadata(image.digest());
         Map<String, Long> parts = new HashMap<>();
@@ -200,17 +212,20 @@ public final class ImageStore {
                 known.manifest().configuration().digest(),
                 known.manifest().configuration().sizeBytes());
         known.manifest().layers().forEach(blob -> parts.put(blob.digest(), blob.sizeBytes()));
-        // The lowest layer's chain is the digest of its archive.
+        // The prefix keeps the keys distinct, because the lowest layer's ChainID equals the digest of its archive.
         image.layers().forEach(layer -> parts.put("unpacked " + layer.chain(), layer.sizeBytes()));
         return parts;
     }
 
-    /// The size of all blobs, also of incomplete ones and of those that only the swarm's registry has.
+    /// Returns the total size of all blobs, including incomplete blobs and blobs that only the swarm's registry
+    /// uses.
     public long blobBytes() throws IOException {
         return FileTrees.sizeBytes(blobs) + partial.sizeBytes();
     }
 
-    /// @param digest the digest of a blob that no other import is writing; empty if it is not known yet
+    /// Opens a file that receives a blob for an import.
+    ///
+    /// @param digest the digest of a blob that no other import is writing; empty if not yet known
     BlobFile openBlobFile(ImageImport imageImport, Optional<String> digest) throws IOException {
         Path file = digest.map(partial::acquire).orElseGet(partial::acquireTemporary);
         try {
@@ -221,19 +236,19 @@ public final class ImageStore {
         }
     }
 
-    /// Deletes the parts of blobs that failed pulls have left for their next attempt.
+    /// Deletes the partial blobs that failed pulls have left for resuming.
     ///
-    /// @return their size in bytes
+    /// @return the number of bytes freed
     public long prunePartialBlobs() throws IOException {
         return partial.prune();
     }
 
-    /// Whether a name is internal to Panal and not shown to users.
+    /// Returns whether an image name is internal to Panal and hidden from users.
     public static boolean isInternal(String name) {
         return name.startsWith(BUILD_STEP) || name.startsWith(UNNAMED);
     }
 
-    /// An image's layers, lowest first, with OCI's media types.
+    /// Returns an image's layers, lowest first, with OCI media types.
     public List<ImageLayer> layers(StoredImage image) throws ContainersException {
         var manifest = cachedMetadata(image.digest()).manifest();
         var layers = new ArrayList<ImageLayer>();
@@ -245,22 +260,24 @@ public final class ImageStore {
         return List.copyOf(layers);
     }
 
-    /// The manifest for this host's platform, even if the image was pulled by an index.
+    /// Returns the descriptor of the manifest for this host's platform, even if the image was pulled through an
+    /// index.
     public ImageManifest manifest(StoredImage image) throws ContainersException {
         return cachedMetadata(image.digest()).descriptor();
     }
 
-    /// The original JSON of an image's configuration, which stays on the disk.
+    /// Reads the original JSON of an image's configuration from disk; the JSON is not cached.
     public byte[] readConfigurationJson(StoredImage image) throws ContainersException {
         return readChecked(image.configuration().id());
     }
 
-    /// An image's platform, with its variant.
+    /// Reads an image's platform, including the variant, from the configuration.
     public Platform platform(StoredImage image) throws ContainersException {
         return Platform.of(ConfigurationDocument.read(readConfigurationJson(image)));
     }
 
-    /// The images of an index that this host has, which may have no name; empty for an image without an index.
+    /// Returns the locally stored images of a multi-platform index, which may be unnamed; empty for an image
+    /// without an index.
     public List<StoredImage> platformImages(StoredImage image) throws ContainersException {
         var members = new ArrayList<StoredImage>();
         for (var blob : ImageDocuments.parseIndex(readChecked(image.digest()))) {
@@ -271,12 +288,12 @@ public final class ImageStore {
         return members;
     }
 
-    /// Whether an image has this name; this counts as a use of it.
+    /// Returns whether an image has this name. Counts as a use of the image, which postpones eviction.
     public boolean has(String name) {
         return findAndRecordUse(name) != null;
     }
 
-    /// Any name of the image whose manifest or index has this digest; empty if there is none.
+    /// Returns any name of the image whose manifest or index has this digest; empty if no such image exists.
     public Optional<String> nameOf(String digest) {
         return names.entrySet().stream()
                 .filter(entry -> entry.getValue().getDigest().equals(digest))
@@ -284,13 +301,14 @@ public final class ImageStore {
                 .findFirst();
     }
 
-    /// Finds an image by name; this counts as a use of it.
+    /// Finds an image by name. Counts as a use of the image, which postpones eviction.
     ///
-    /// @throws ContainersException FAILED if the image is damaged; the message says what to do
+    /// @throws ContainersException FAILED if the image is damaged; the message includes the remedy
     public Optional<StoredImage> find(String name) throws ContainersException {
         return requireIntact(name, findAndRecordUse(name));
     }
 
+    /// Returns the image for a descriptor, or empty for null; throws if the image is damaged.
     private Optional<StoredImage> requireIntact(String name, @Nullable Descriptor target) throws ContainersException {
         if (target == null) {
             return Optional.empty();
@@ -304,18 +322,19 @@ public final class ImageStore {
         return Optional.of(describe(target.getDigest()));
     }
 
-    /// As [#find], but a damaged image counts as absent. For callers that also work after an image's removal.
+    /// Finds an image by name like [#find], but treats a damaged image as absent and records no use. For callers
+    /// that must also work after an image's removal.
     public Optional<StoredImage> findIntact(String name) throws ContainersException {
         return isDamaged(name) ? Optional.empty() : requireIntact(name, names.get(name));
     }
 
-    /// Whether the name belongs to an image whose documents or layers cannot be read.
+    /// Returns whether the name belongs to an image whose manifest, configuration or layers cannot be read.
     public boolean isDamaged(String name) throws ContainersException {
         var target = names.get(name);
         return target != null && findDamage(target.getDigest()).isPresent();
     }
 
-    /// The names of all damaged images, by the digest of their manifest or index.
+    /// Returns the names of all damaged images, by the digest of the manifest or index.
     public Map<String, List<String>> listDamaged() throws ContainersException {
         var damaged = new TreeMap<String, List<String>>();
         for (var image : namesByDigest().entrySet()) {
@@ -326,7 +345,7 @@ public final class ImageStore {
         return damaged;
     }
 
-    /// Why an image cannot be read; empty if it can, or if it has been removed meanwhile.
+    /// Returns the reason why an image cannot be read; empty if the image is intact or was removed concurrently.
     private Optional<String> findDamage(String digest) throws ContainersException {
         try {
             var _ = cachedMetadata(digest);
@@ -339,7 +358,7 @@ public final class ImageStore {
         }
     }
 
-    /// All images, ordered by digest. One that cannot be read is left out, with a line in the log.
+    /// Returns all images, sorted by digest. An unreadable image is skipped with a warning in the log.
     public List<StoredImage> list() throws ContainersException {
         var images = new ArrayList<StoredImage>();
         for (var image : namesByDigest().entrySet()) {
@@ -358,14 +377,16 @@ public final class ImageStore {
         return List.copyOf(images);
     }
 
-    /// Gives an image another name, and makes it its user's. If another image has that name, it loses it.
+    /// Adds a name to an image for the user, which exempts the image from eviction. Any other image with that name
+    /// loses the name.
     public void tag(String name, String otherName) throws ContainersException {
         var target = requireDescriptor(name);
         cached.untrack(target.getDigest());
         assignName(otherName, target);
     }
 
-    /// As [#tag], for the daemon's own purposes: a cached image stays one.
+    /// Adds a name to an image for the daemon's internal use. Unlike [#tag], leaves an automatically pulled image
+    /// evictable.
     public void alias(String name, String otherName) throws ContainersException {
         assignName(otherName, requireDescriptor(name));
     }
@@ -378,8 +399,9 @@ public final class ImageStore {
         return target;
     }
 
-    /// Removes a name. With the last name of an image, its blobs and layers are deleted too, unless others use
-    /// them.
+    /// Removes an image name. Removing the last name also deletes the blobs and layers that nothing else uses.
+    ///
+    /// @throws ContainersException if the name does not exist
     public void remove(String name) throws ContainersException {
         var target = names.remove(name);
         if (target == null) {
@@ -395,7 +417,7 @@ public final class ImageStore {
         memory.resize(cacheBytes());
     }
 
-    /// The size of a blob; empty if it is missing or incomplete.
+    /// Returns a blob's size in bytes; empty if the blob is missing or incomplete.
     public Optional<Long> size(String digest) throws ContainersException {
         try {
             return Optional.of(sizeOf(digest));
@@ -407,9 +429,9 @@ public final class ImageStore {
         }
     }
 
-    /// Reads a blob from an offset on.
+    /// Opens a blob for reading from a byte offset.
     ///
-    /// Reads containerd's file directly, because reading through containerd costs both processes more than any
+    /// Reads containerd's file directly, because streaming through containerd costs both processes more than any
     /// other work on the bytes. An open file stays complete even if the blob is deleted.
     public InputStream open(String digest, long offset) throws IOException {
         if (DIGEST.matcher(digest).matches()) {
@@ -429,7 +451,7 @@ public final class ImageStore {
         return new BlobInput(containerd.contentStreams().read(request));
     }
 
-    /// The compression of a blob by its first bytes, because media types are sometimes wrong.
+    /// Detects a blob's compression from the magic number, because media types are sometimes wrong.
     public Compression compression(String digest) throws ContainersException {
         try (var in = open(digest, 0)) {
             return Compression.of(in.readNBytes(Compression.MAGIC_BYTES_MAX));
@@ -440,7 +462,9 @@ public final class ImageStore {
         }
     }
 
-    /// Reads a blob that is a document of at most 4 MiB.
+    /// Reads a small blob, such as a manifest or configuration, into memory.
+    ///
+    /// @throws ContainersException if the blob is missing or exceeds 4 MiB
     public byte[] readAll(String digest) throws ContainersException {
         byte[] document;
         try (var in = open(digest, 0)) {
@@ -492,6 +516,7 @@ public final class ImageStore {
         }
     }
 
+    /// Points an image name at a manifest or index, creating or updating containerd's record.
     void assignName(String name, Descriptor target) throws ContainersException {
         var before = names.get(name);
         if (before != null && !before.getDigest().equals(target.getDigest()) && isLastName(name, before)) {
@@ -513,9 +538,9 @@ public final class ImageStore {
         names.put(name, target);
     }
 
-    /// Finds an image by the digest of its manifest or index, whatever its names are.
+    /// Returns the image whose manifest or index has this digest, regardless of names.
     ///
-    /// @throws ContainersException if the image does not exist any more
+    /// @throws ContainersException if the image no longer exists
     public StoredImage describe(String digest) throws ContainersException {
         return describe(digest, namesByDigest().getOrDefault(digest, List.of()));
     }
@@ -525,6 +550,7 @@ public final class ImageStore {
         return new StoredImage(imageNames, digest, metadata.layers, metadata.created, metadata.configuration);
     }
 
+    /// Returns an image's metadata from the cache, loading the metadata on a miss.
     private ImageMetadata cachedMetadata(String digest) throws ContainersException {
         var known = metadataCache.get(digest);
         try {
@@ -572,6 +598,7 @@ public final class ImageStore {
                 descriptor, manifest.get(), configuration, measureLayers(configuration), createdAt(configuration), memoryBytes);
     }
 
+    /// Reads a small blob, and verifies the content against a SHA-256 digest.
     private byte[] readChecked(String digest) throws ContainersException {
         var document = readAll(digest);
         if (digest.startsWith("sha256:") && !digest.equals(ImageDocuments.digest(document))) {
@@ -580,7 +607,7 @@ public final class ImageStore {
         return document;
     }
 
-    /// Some builders omit the time, or write an invalid one.
+    /// Returns an image's creation time, or the epoch if the builder omitted the time or wrote an invalid value.
     private static Instant createdAt(ImageConfiguration configuration) {
         try {
             return configuration.created().isEmpty() ? Instant.EPOCH : Instant.parse(configuration.created());

@@ -11,8 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.UUID;
 
-/// Stores blobs until they are dropped, whether or not an image contains them. A blob that an image also contains
-/// is stored only once.
+/// Retains blobs in containerd's content store until explicitly dropped, even if no image refers to the blobs. A
+/// blob that an image also contains is stored only once.
 public final class KeptBlobs {
     private static final int CHUNK_BYTES = 1 << 20;
 
@@ -20,7 +20,9 @@ public final class KeptBlobs {
     private final String lease;
     private final Path blobs;
 
-    /// @param lease name of the lease in containerd that protects the blobs; it survives restarts
+    /// Opens the set of retained blobs, creating the containerd lease if missing.
+    ///
+    /// @param lease the name of the lease that protects the blobs; the lease survives restarts
     public KeptBlobs(Containerd containerd, String lease, Path data) throws ContainersException {
         this.containerd = containerd;
         this.lease = lease;
@@ -40,16 +42,17 @@ public final class KeptBlobs {
         }
     }
 
-    /// The file with a blob's bytes, which must only be read. It does not exist if the blob does not.
+    /// Returns the path of a blob's file, which must only be read. The file does not exist if the blob is missing.
     ///
-    /// @param hash 64 hexadecimal digits of SHA-256
+    /// @param hash the SHA-256 hash as 64 hexadecimal digits
     public Path file(String hash) {
         return blobs.resolve(hash);
     }
 
-    /// Protects a blob. If the store does not contain it, the file becomes containerd's own, as with [BlobFile].
+    /// Protects a blob from garbage collection. A missing blob is added by hard-linking the file into containerd's
+    /// store, as [BlobFile] does.
     ///
-    /// @param file complete, on the disk, and checked against the hash; it must not be changed afterwards
+    /// @param file the complete, fsynced and verified content, which must not change afterwards
     public void keep(Path file, String hash) throws IOException {
         BlobFile.link(file, file(hash));
         DurableFile.flush(blobs);
@@ -68,7 +71,7 @@ public final class KeptBlobs {
         }
     }
 
-    /// Drops a blob. It is deleted unless an image contains it.
+    /// Stops retaining a blob, which is then deleted unless an image contains the blob.
     public void drop(String hash) throws ContainersException {
         var request = DeleteResourceRequest.newBuilder()
                 .setId(lease)
@@ -78,13 +81,13 @@ public final class KeptBlobs {
         triggerGarbageCollection();
     }
 
-    /// Drops all blobs.
+    /// Stops retaining all blobs, and waits for containerd's garbage collection.
     public void dropAll() throws ContainersException {
         deleteLease(lease);
         createLease(lease);
     }
 
-    /// Starts containerd's garbage collection by ending an empty lease. Otherwise containerd chooses the time.
+    /// Forces containerd's garbage collection to run now, by deleting an empty lease.
     private void triggerGarbageCollection() throws ContainersException {
         String temporaryLease = lease + "-" + UUID.randomUUID();
         createLease(temporaryLease);

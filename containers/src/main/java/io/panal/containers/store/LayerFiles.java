@@ -14,22 +14,25 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/// Finds the directories of an image's layers, and its users.
+/// Locates the directories of an image's unpacked layers, and reads the image's users and groups.
 public final class LayerFiles {
     private static final int CACHED_IMAGES_MAX = 64;
+    /// Limits the characters of `/etc/passwd` and `/etc/group` that are cached for an image.
     private static final int CACHED_LENGTH_MAX = 64 << 10;
 
     private final Containerd containerd;
-    /// By name of the image's topmost snapshot, whose content never changes.
+    /// A cache of users and groups, by the name of the image's topmost snapshot, whose content never changes.
     private final Map<String, Accounts> accounts = new HashMap<>();
 
+    /// Creates a reader of containerd's snapshots, with an empty cache.
     public LayerFiles(Containerd containerd) {
         this.containerd = containerd;
     }
 
-    /// The users and groups of an image. Tasks that start together read them once.
+    /// Returns the users and groups of an image. The result is cached, so tasks that start together read the files
+    /// only once.
     ///
-    /// @param snapshot the image's topmost; empty for an image without layers
+    /// @param snapshot the name of the image's topmost snapshot; empty for an image without layers
     public synchronized Accounts accounts(String snapshot) throws IOException {
         // This also loads the class, which is not possible under the image's root.
         Accounts none = Accounts.none();
@@ -51,7 +54,7 @@ public final class LayerFiles {
         return read;
     }
 
-    /// The directories of an image's layers, topmost first.
+    /// Returns the host directories of a snapshot's layers, topmost first.
     public List<Path> layers(String snapshot) throws ContainersException {
         var key = "panal-look-" + UUID.randomUUID();
         var view = ViewSnapshotRequest.newBuilder()
@@ -68,7 +71,8 @@ public final class LayerFiles {
         return mounts.stream().flatMap(LayerFiles::directories).toList();
     }
 
-    /// containerd mounts a single layer by a bind mount, and several layers by an overlay.
+    /// Extracts the layer directories from a containerd mount: a bind mount for a single layer, or an overlay for
+    /// several.
     private static Stream<Path> directories(Mount mount) {
         return mount.getOptionsList().stream()
                 .filter(option -> option.startsWith("lowerdir="))

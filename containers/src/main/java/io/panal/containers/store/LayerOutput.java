@@ -10,10 +10,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 
-/// Writes a layer directly into the store, without a temporary file.
+/// Streams a layer directly into the store, without a temporary file.
 ///
-/// The writing thread may have another root than the daemon, so another thread calls containerd. Only one thread
-/// may write.
+/// The writing thread may have a different root directory than the daemon, so a separate thread calls containerd.
+/// Only a single thread may write.
 public final class LayerOutput extends BlockOutput {
     private static final int CHUNK_BYTES = 1 << 20;
     private static final int QUEUED_CHUNKS_MAX = 4;
@@ -70,7 +70,7 @@ public final class LayerOutput extends BlockOutput {
         }
     }
 
-    /// Completes the layer, and waits until it is in the store.
+    /// Completes the layer, and waits until the blob is in the store.
     ImageLayer finish() throws IOException, InterruptedException {
         if (filledBytes > 0) {
             enqueue(Arrays.copyOf(currentChunk, filledBytes));
@@ -87,7 +87,7 @@ public final class LayerOutput extends BlockOutput {
         return cause instanceof IOException known ? known : new IOException(cause);
     }
 
-    /// Discards the layer if [#finish] has not completed it.
+    /// Discards the layer unless [#finish] has succeeded.
     @Override
     public void close() {
         if (!upload.isDone()) {

@@ -12,15 +12,17 @@ import java.util.List;
 import java.util.UUID;
 import java.util.stream.IntStream;
 
-/// Has containerd unpack layers into snapshots.
+/// Unpacks image layers into snapshots through containerd.
 ///
-/// @param lease protects the snapshots until an image refers to them
+/// @param lease the containerd lease that protects the snapshots until an image refers to them
 record LayerUnpacking(Containerd containerd, ImageStore store, String lease) {
-    /// @param unpacked digest of the uncompressed layer
-    /// @param parent name of the snapshot below; empty for the lowest layer
+    /// A layer blob and the snapshot into which the blob is unpacked.
+    ///
+    /// @param unpacked the digest of the uncompressed layer
+    /// @param parent the name of the snapshot below; empty for the lowest layer
     record Layer(Blob blob, String unpacked, String parent, String snapshot) {}
 
-    /// An image's layers, lowest first.
+    /// Returns an image's layers with their snapshot names, lowest first.
     static List<Layer> layers(Manifest manifest, ImageConfiguration configuration) {
         var chain = ImageDocuments.chainIds(configuration.layers());
         return IntStream.range(0, chain.size())
@@ -32,7 +34,7 @@ record LayerUnpacking(Containerd containerd, ImageStore store, String lease) {
                 .toList();
     }
 
-    /// Does nothing if the layer's snapshot exists. That of its parent must exist.
+    /// Extracts a layer into a new snapshot, unless the snapshot exists. The parent snapshot must exist.
     void unpack(Layer layer) throws ContainersException {
         String name = layer.snapshot();
         if (store.hasSnapshot(name)) {
@@ -65,6 +67,7 @@ record LayerUnpacking(Containerd containerd, ImageStore store, String lease) {
         }
     }
 
+    /// Extracts a layer onto the request's mounts, and verifies the digest of the uncompressed content.
     private void apply(Blob layer, String unpacked, ApplyRequest.Builder request) throws ContainersException {
         request.setDiff(Descriptor.newBuilder()
                 .setMediaType(store.compression(layer.digest()).mediaType())

@@ -7,20 +7,20 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Ends shims that no container needs any more.
+/// Kills containerd shims that no container needs any more.
 ///
-/// containerd 1.6 does not end a shim if the caller of `Tasks.Delete` disconnects during the call, as a killed
-/// daemon does. The shim's container is already deleted then.
+/// containerd 1.6 leaks a shim if the caller of `Tasks.Delete` disconnects during the call, as a killed daemon
+/// does. The shim's container is already deleted by then.
 public final class OrphanedShims {
     private static final System.Logger LOG = System.getLogger(OrphanedShims.class.getName());
     private static final String PROGRAM = "containerd-shim-runc-v2";
 
     private OrphanedShims() {}
 
-    /// Ends the shims of this containerd that have no task. Must not be called while a container is being started.
+    /// Kills the shims of this containerd that have no task. Must not be called while a container is starting.
     ///
-    /// @param socket the socket of this containerd, which identifies its shims
-    /// @param tasks ids of the containers that have a task
+    /// @param socket the socket of this containerd, which identifies the shims
+    /// @param tasks the IDs of the containers that have a task
     public static void killAll(Path socket, Set<String> tasks) {
         ProcessHandle.allProcesses().forEach(process -> {
             var id = containerIdOf(process, socket);
@@ -34,7 +34,8 @@ public final class OrphanedShims {
         });
     }
 
-    /// The id of the container that a shim was started for; empty if it is no shim of this containerd.
+    /// Returns the ID of the container for which a shim was started; empty if the process is not a shim of this
+    /// containerd.
     public static Optional<String> containerIdOf(ProcessHandle process, Path socket) {
         var words = List.of(CommandLines.of(process).split("\0"));
         boolean ours = words.stream().anyMatch(word -> word.endsWith(PROGRAM))

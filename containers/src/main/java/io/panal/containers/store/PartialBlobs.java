@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 
-/// The files of blobs that have not arrived completely. A pull continues its file, which is named after the digest.
-/// Safe for concurrent use.
+/// Keeps the files of incompletely downloaded blobs, named after the digest, so that a pull can resume.
+/// Thread-safe.
 final class PartialBlobs {
-    /// Prefix of files whose digest is not known, so that nobody can continue them.
+    /// The file name prefix of blobs whose digest is not known yet, and which therefore cannot be resumed.
     private static final String UNKNOWN_DIGEST_PREFIX = "layer-";
 
     private static final Duration RETENTION = Duration.ofDays(1);
@@ -23,7 +23,7 @@ final class PartialBlobs {
     private final Path directory;
     private final Set<Path> inUse = new HashSet<>();
 
-    /// Deletes the files that nobody can continue, or has continued within a day.
+    /// Opens the directory, and deletes the files that cannot be resumed or have not changed for a day.
     PartialBlobs(Path directory) throws IOException {
         this.directory = directory;
         Instant oldest = Instant.now().minus(RETENTION);
@@ -43,14 +43,14 @@ final class PartialBlobs {
         return Directories.listIfPresent(directory);
     }
 
-    /// The file for a blob, until it is released. It may contain the blob's beginning.
+    /// Reserves a blob's file until [#release]. The file may already contain the blob's beginning.
     synchronized Path acquire(String digest) {
         Path file = directory.resolve(digest.replace(':', '-'));
         inUse.add(file);
         return file;
     }
 
-    /// The file for a blob with an unknown digest. It is deleted when it is released.
+    /// Reserves a file for a blob with an unknown digest. [#release] deletes the file.
     Path acquireTemporary() {
         return acquire(UNKNOWN_DIGEST_PREFIX + UUID.randomUUID());
     }
@@ -62,9 +62,9 @@ final class PartialBlobs {
         }
     }
 
-    /// Deletes all files that are not in use.
+    /// Deletes all partial blobs that are not being written.
     ///
-    /// @return their size in bytes
+    /// @return the number of bytes freed
     synchronized long prune() throws IOException {
         long bytes = 0;
         for (Path file : files()) {

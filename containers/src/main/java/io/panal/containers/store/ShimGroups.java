@@ -17,9 +17,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
 
-/// Lets a few containers share a shim, which saves 5 MB for each. If it is killed, they all end. Thread-safe.
+/// Assigns containers to small groups that share a containerd shim, which saves 5 MB per container. If the shim is
+/// killed, the whole group exits. Thread-safe.
 ///
-/// A group takes a fixed number of containers one after the other, and no more when some have ended.
+/// A group accepts a fixed number of containers in total; exited containers do not free a place.
 public final class ShimGroups {
 
     private static final int GROUP_SIZE = 8;
@@ -32,12 +33,17 @@ public final class ShimGroups {
     /// The newest groups, whose containers may not have started yet.
     private final SequencedMap<String, Group> recent = new LinkedHashMap<>();
 
+    /// A containerd call that runs under the lock of a shim group.
     public interface Call<T> {
+        /// Performs the containerd call, and returns the result.
         T run() throws IOException;
     }
 
+    /// The attributes that tasks must have in common to share a shim: the stack, and the parity of the slot
+    /// number.
     private record GroupKey(String stack, boolean isEven) {}
 
+    /// The state of a shared shim: the containers, the PID, and the lock that serializes calls.
     private static final class Group {
         final String name = UUID.randomUUID().toString();
         final ReentrantLock lock = new ReentrantLock();
@@ -56,9 +62,9 @@ public final class ShimGroups {
         }
     }
 
-    /// The group for a new task. Neither two stacks nor neighbouring slots ever share one.
+    /// Returns the name of the shim group for a new task. Different stacks and adjacent slots never share a group.
     ///
-    /// @param stack empty for the services outside any stack, which only administrators create
+    /// @param stack the stack's name; empty for services outside any stack, which only administrators create
     public synchronized String assignGroup(String stack, int slot) {
         var lane = new GroupKey(stack, slot % 2 == 0);
         Group group = openGroups.get(lane);
@@ -78,8 +84,10 @@ public final class ShimGroups {
         return Optional.ofNullable(recent.get(name));
     }
 
-    /// @param name empty for a container with a shim of its own
-    /// @param create creates the container's task, and returns its process id
+    /// Creates a container's task under the group's lock, records the membership, and returns the PID.
+    ///
+    /// @param name the group's name; empty for a container with a dedicated shim
+    /// @param create the call that creates the containerd task and returns the PID
     public int join(String name, String container, Call<Integer> create) throws IOException {
         return runUnderGroupLock(name, create, (group, pid) -> {
             group.members.add(container);
@@ -87,9 +95,12 @@ public final class ShimGroups {
         });
     }
 
-    /// A shim ends after its last task, but still takes new ones meanwhile. So the next waits for that end.
+    /// Deletes a container's task under the group's lock, and waits up to 2 seconds for the shim to exit if the
+    /// task was the last.
     ///
-    /// @param delete deletes the container's task
+    /// An exiting shim still accepts new tasks, so the next task must wait for the exit.
+    ///
+    /// @param delete the call that deletes the containerd task
     public void leave(String name, String container, Call<?> delete) throws IOException {
         var _ = runUnderGroupLock(name, delete, (group, _) -> {
             if (group.members.remove(container) && group.members.isEmpty()) {

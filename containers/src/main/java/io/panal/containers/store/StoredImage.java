@@ -3,12 +3,12 @@ package io.panal.containers.store;
 import java.time.Instant;
 import java.util.List;
 
-/// An image on this host.
+/// An image in this host's store.
 ///
-/// @param names all its names, sorted; full names in the form `repository:tag` or `repository@digest`
-/// @param digest the digest of its manifest, or of the index that it was pulled by
-/// @param layers the layers with the size of their files, lowest first
-/// @param createdAt creation time in its configuration
+/// @param names the sorted, fully qualified names, as `repository:tag` or `repository@digest`
+/// @param digest the digest of the manifest, or of the index through which the image was pulled
+/// @param layers the layers with their unpacked sizes, lowest first
+/// @param createdAt the creation time from the image's configuration
 public record StoredImage(
         List<String> names, String digest, List<Layer> layers, Instant createdAt, ImageConfiguration configuration) {
     public StoredImage {
@@ -16,13 +16,13 @@ public record StoredImage(
         layers = List.copyOf(layers);
     }
 
-    /// A layer and the size of its files.
+    /// An unpacked layer and the size of its files.
     ///
-    /// @param chain name of the layer's snapshot, which depends on all layers below it; images share layers with
-    ///     the same name
+    /// @param chain the ChainID that names the layer's snapshot and depends on all lower layers; images share
+    ///     layers with the same ChainID
     public record Layer(String chain, long sizeBytes) {}
 
-    /// A name that no build gives to another image, if there is one; otherwise its first name.
+    /// Returns the image's unique build result name, which no build reassigns, or else the first name.
     public String stableName() {
         return names.stream()
                 .filter(name -> name.startsWith(ImageStore.BUILD_RESULT))
@@ -30,16 +30,16 @@ public record StoredImage(
                 .orElseGet(names::getFirst);
     }
 
-    /// Whether the image has a tag in this repository, or is one that lists show as `<none>`.
+    /// Returns whether the image has a tag in the repository, or is untagged (`<none>`).
     ///
-    /// @param repository a full name without tag and digest
+    /// @param repository a fully qualified name without tag or digest
     public boolean mayBelongTo(String repository) {
         return names.stream().anyMatch(name -> name.startsWith(repository + ":"))
                 || (names.stream().allMatch(ImageStore::isInternal)
                         && names.stream().anyMatch(name -> name.startsWith(ImageStore.UNNAMED)));
     }
 
-    /// The size of the files in all layers.
+    /// Returns the total size of the unpacked files in all layers.
     public long sizeBytes() {
         return layers.stream().mapToLong(Layer::sizeBytes).sum();
     }

@@ -1,7 +1,7 @@
-/// Runs containerd and stores images in it. Start at [ImageStore] for images, and at [ContainerdProcess] for the
+/// Runs containerd and stores images there. Start at [ImageStore] for images, and at [ContainerdProcess] for the
 /// process.
 ///
-/// **Invariant:** an image gets its name only when all of its content is in containerd.
+/// **Invariant:** an image gets a name only when all of its content is in containerd.
 @NullMarked
 package io.panal.containers.store;
 

@@ -25,15 +25,18 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Measures who uses the processors and who waits for them; [CpuUsage] judges. One thread may look.
+/// Samples the CPU usage and CPU wait time of the host and each container, for [CpuUsage] to evaluate. Only a
+/// single thread may run the check.
 public final class CpuWatch {
-    /// A condition must show in two such times in a row.
+    /// The minimum interval between CPU samples. A condition is reported only after two consecutive intervals.
     private static final Duration WINDOW = Duration.ofSeconds(14);
 
-    /// Less than the lowest limit. Containers that use no more together are not measured one by one.
+    /// The total CPU usage, in cores, below which containers are not measured individually. The value is less than
+    /// the lowest possible CPU limit.
     private static final double IDLE_CORES = 0.008;
 
-    /// The daemon's relay for IPv6 clients listens in each task, on a higher port.
+    /// The highest port that counts as an application's listener. The daemon's relay for IPv6 clients listens on a
+    /// higher port in each task.
     private static final int LAST_PORT = 65_000;
 
     private final Containers containers;
@@ -46,8 +49,12 @@ public final class CpuWatch {
     private List<Condition> conditions = List.of();
     private volatile Optional<Condition> causeOfDelays = Optional.empty();
 
+    /// A cgroup's cumulative CPU time, time spent waiting for a CPU, and throttled time.
     private record Counters(long usedNanos, OptionalLong waitedNanos, long limitedNanos) {
-        /// @param defaultWaiting the waiting, if it was not counted
+        /// Returns the rates of CPU usage, waiting and throttling since an earlier reading.
+        ///
+        /// @param elapsedNanos the time between the readings
+        /// @param defaultWaiting the waiting rate to assume if no wait time was counted
         Share ratesSince(Counters before, double elapsedNanos, double defaultWaiting) {
             double cores = (usedNanos - before.usedNanos) / elapsedNanos;
             double waiting = waitedNanos.isPresent() && before.waitedNanos.isPresent()
@@ -57,7 +64,9 @@ public final class CpuWatch {
         }
     }
 
-    /// @param groups the counters, by control group
+    /// A reading of the CPU counters of the host, of all containers together, and of each container.
+    ///
+    /// @param groups the containers' counters, by cgroup
     private record Sample(
             Stopwatch age,
             PressureMeter.CpuState cpus,
@@ -65,17 +74,22 @@ public final class CpuWatch {
             Counters allContainers,
             Map<String, Counters> groups) {}
 
-    /// @param parentCgroup the containers' common control group
+    /// Creates a CPU monitor without any samples.
+    ///
+    /// @param parentCgroup the parent cgroup of all containers
     public CpuWatch(Containers containers, String parentCgroup) {
         this.containers = containers;
         this.parentCgroup = parentCgroup;
     }
 
-    /// See [CpuUsage#causeOfDelays]. Any thread may ask.
+    /// Returns the CPU shortage from the latest sample that could explain delays, if any; see
+    /// [CpuUsage#causeOfDelays]. Thread-safe.
     public Optional<Condition> causeOfDelays() {
         return causeOfDelays;
     }
 
+    /// Takes a new CPU sample if the interval has elapsed, and returns the conditions that held in both of the
+    /// last two intervals.
     public List<Condition> check() throws IOException {
         if (lastSample.isPresent() && !lastSample.get().age().hasReached(WINDOW)) {
             return conditions;
@@ -92,7 +106,7 @@ public final class CpuWatch {
         return conditions;
     }
 
-    /// Adds each container's counters to the newer sample.
+    /// Computes the CPU usage between two samples, and adds each container's counters to the newer sample.
     ///
     /// @return empty for an idle host
     private Optional<CpuUsage> measureUsage(Sample before, Sample now) throws IOException {

@@ -16,21 +16,22 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
-/// Tries one path's file system. A call there may never return, so it has a platform thread, and only one at a
-/// time.
+/// Probes the health of a path's file system. A system call there may hang forever, so each probe runs on a
+/// platform thread, and never overlaps with the previous probe.
 final class DiskProbe {
     private static final Executor THREADS = Executors.newCachedThreadPool(
             Thread.ofPlatform().name("disk-probe").daemon().factory());
 
     private static final String NONEXISTENT_FILE = ".panal-probe-of-a-file-that-does-not-exist";
 
-    /// What a probe does, in this order.
+    /// The steps of a disk probe in execution order, each with a timeout.
     enum Step {
-        /// Asks for the free space, which no cache answers.
+        /// Queries the free space, which the kernel does not serve from a cache.
         ASK(10),
-        /// Deletes a file that does not exist. That changes nothing, but waits like any write while it is frozen.
+        /// Deletes a nonexistent file, which changes nothing but blocks like any write while the file system
+        /// is frozen.
         ENTER(10),
-        /// Writes a byte through to the disk.
+        /// Writes a byte synchronously to the disk.
         WRITE(20);
 
         private final Duration timeout;
@@ -40,10 +41,14 @@ final class DiskProbe {
         }
     }
 
-    /// @param error why the write has failed; empty if it has not
-    /// @param hasFailed whether the file system is the cause of the error, and not a lack of room or descriptors
+    /// The outcome of a completed disk probe.
+    ///
+    /// @param wasWritable whether this or an earlier probe found the file system writable
+    /// @param error the reason why the probe failed; empty on success
+    /// @param hasFailed whether the file system caused the error, rather than a lack of space or file descriptors
     record Result(Object device, DiskSpace space, boolean wasWritable, Optional<String> error, boolean hasFailed) {}
 
+    /// The probe step in progress, with its start time.
     record Pending(Step step, Instant since, Stopwatch age) {}
 
     private final Path path;
@@ -55,7 +60,8 @@ final class DiskProbe {
         this.path = path;
     }
 
-    /// Does nothing while the previous attempt lasts.
+    /// Starts a probe in the background that runs all steps through `last`. Does nothing while the previous probe
+    /// is still running.
     void start(Step last) {
         if (done.getCount() == 0) {
             var ended = new CountDownLatch(1);
@@ -68,9 +74,10 @@ final class DiskProbe {
         }
     }
 
-    /// The newest result, which is an earlier one if the present attempt does not end in time.
+    /// Waits for the running probe until the deadline, and returns the latest result, which after a timeout is an
+    /// earlier probe's.
     ///
-    /// @return empty if the path is no directory, or was only asked
+    /// @return empty if the path is not a directory, or only [Step#ASK] ran
     Optional<Result> awaitResult(Deadline end) {
         try {
             boolean _ = done.await(end.remaining().toNanos(), TimeUnit.NANOSECONDS);
@@ -80,7 +87,7 @@ final class DiskProbe {
         return result;
     }
 
-    /// The step that takes too long. Any thread may ask.
+    /// Returns the running step if the step has exceeded its timeout. Thread-safe.
     Optional<Pending> overdueStep() {
         return pending.filter(open -> open.age().hasReached(open.step().timeout));
     }
@@ -118,6 +125,7 @@ final class DiskProbe {
         }
     }
 
+    /// Writes a byte synchronously to the file `probe`, and returns the error message; empty on success.
     private Optional<String> write() {
         begin(Step.WRITE);
         try (var file = new RandomAccessFile(path.resolve("probe").toFile(), "rwd")) {

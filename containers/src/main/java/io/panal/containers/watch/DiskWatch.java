@@ -24,17 +24,20 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Writes to the data root's disk, and tries the other file systems that containers mount. One thread may look.
+/// Monitors the data root's disk with test writes, and probes the other file systems that containers mount. Only a
+/// single thread may run the checks.
 public final class DiskWatch {
-    /// A halted manager goes on with so much.
+    /// The free space below which a disk counts as full, and at which a halted manager resumes.
     public static final long FREE_BYTES_MIN = 64 << 20;
-    /// A container needs some dozens.
+    /// The number of free inodes below which a disk counts as exhausted; a container needs a few dozen.
     private static final long FREE_INODES_MIN = 100;
-    /// With less than one part in so many, the next image may fill a disk.
+    /// The divisor for the warning threshold: a disk with less than 1/20 of its space or inodes free is reported,
+    /// because the next image may fill the disk.
     private static final int FREE_SPACE_DIVISOR = 20;
     private static final Duration RESULT_TIMEOUT = Duration.ofMillis(500);
 
-    /// A database ends when its disk fails, so a path is still tried while its task is replaced.
+    /// The time for which a path is still probed after its container has exited. A database exits when the disk
+    /// fails, so probing must continue while the task is replaced.
     private static final Duration RETENTION = Duration.ofSeconds(40);
 
     private final Containers containers;
@@ -43,9 +46,12 @@ public final class DiskWatch {
     private final DiskProbe dataRootProbe;
     private final Map<Path, WatchedMount> mounts = new TreeMap<>();
 
+    /// The probe of a mounted host path, with the last step to run and the deadline after which probing stops.
     private record WatchedMount(DiskProbe probe, Step lastStep, Deadline expiry) {}
 
-    /// @param execRoot the exec root, whose files are not tried
+    /// Creates a monitor for the data root and the containers' mounts.
+    ///
+    /// @param execRoot the exec root, whose files are not probed
     public DiskWatch(Containers containers, Path dataRoot, Path execRoot) {
         this.containers = containers;
         this.dataRoot = dataRoot;
@@ -53,7 +59,8 @@ public final class DiskWatch {
         dataRootProbe = new DiskProbe(dataRoot);
     }
 
-    /// Whether the write of the last look still waits. Any thread may ask, because other checks then wait too.
+    /// Returns a critical condition if the last probe of the data root is still blocked after its timeout.
+    /// Thread-safe, because such a stall also blocks the other checks.
     public Optional<Condition> findStall() {
         return dataRootProbe.overdueStep()
                 .map(open -> (open.step() == Step.ENTER
@@ -66,6 +73,8 @@ public final class DiskWatch {
                         .withSince(open.since()));
     }
 
+    /// Probes the data root's disk with a write, and returns conditions for low space, low inodes or failed
+    /// writes. Waits at most 500 ms.
     public List<Condition> checkDataRoot() {
         dataRootProbe.start(Step.WRITE);
         Optional<Result> result = dataRootProbe.awaitResult(Deadline.after(RESULT_TIMEOUT));
@@ -85,7 +94,11 @@ public final class DiskWatch {
                         .withSubject(result.get().hasFailed() ? Condition.UNWRITABLE : ""));
     }
 
-    /// These are never critical: a deployer who fills a volume must not take the node out of a load balancer.
+    /// Probes the other file systems that running containers mount, and returns a condition for each unhealthy
+    /// file system.
+    ///
+    /// These conditions are never critical: a deployer who fills a volume must not take the node out of a load
+    /// balancer.
     public List<Condition> checkMounts() throws IOException {
         Deadline now = Deadline.after(Duration.ZERO);
         Set<Object> devices = new HashSet<>();
@@ -118,7 +131,9 @@ public final class DiskWatch {
                 .toList();
     }
 
-    /// @return the paths that may lie on another file system at any time
+    /// Updates the set of probed paths from the mounts of the running containers.
+    ///
+    /// @return the paths that may be on another file system at any time
     private Set<Path> refreshWatchedMounts() throws IOException {
         Set<Path> foreign = new HashSet<>();
         Map<Path, Step> used = new HashMap<>();
@@ -184,7 +199,10 @@ public final class DiskWatch {
                 : Optional.empty();
     }
 
-    /// The cure deletes nothing that cannot be made again; `docker system prune` would remove stopped containers.
+    /// Returns conditions for a data root that is read-only or low on space or inodes.
+    ///
+    /// The suggested remedy deletes only data that can be recreated; `docker system prune` would remove stopped
+    /// containers.
     private static List<Condition> spaceConditions(Path data, DiskSpace space) {
         String spaceRemedy = Remedy.FREE_SPACE.text(data);
         List<Condition> found = new ArrayList<>();

@@ -1,6 +1,6 @@
-/// Finds out whether this host's disks and processors serve its containers.
+/// Monitors this host's disks and CPUs for faults and shortages that affect containers.
 ///
-/// **Invariant:** a look changes no file of a user, and waits for a disk for a moment at most.
+/// **Invariant:** a check changes no user's file, and waits only briefly for a disk.
 @NullMarked
 package io.panal.containers.watch;
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Panal refuses the same files as Docker Engine 28.5.
+/// Verifies that Panal rejects the same Container Device Interface (CDI) files as Docker Engine 28.5.
 class CdiFileTest {
     private CdiFile read(Path directory, String text) throws IOException {
         return CdiFile.read(Files.writeString(directory.resolve("a.yaml"), text));

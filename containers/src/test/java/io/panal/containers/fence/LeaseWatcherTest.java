@@ -15,6 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/// Verifies that [LeaseWatcher] can renew the lease of a fenced task on a full file system.
 @RequiresRoot
 class LeaseWatcherTest {
     @Test

@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.zip.GZIPOutputStream;
 
-/// Creates an image without a registry. Its only layer contains Debian's statically linked busybox.
+/// Creates a test image without a registry. The only layer contains Debian's statically linked busybox.
 public final class BusyboxImage {
     public static final String NAME = "docker.io/library/busybox:latest";
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Tests [ContainerLife] in a simulated host, which checks the invariants at each step.
+/// Verifies the state machine [ContainerLife] in a simulated host, which checks the invariants at each step.
 class ContainerLifeInvariantsTest {
     private static final int SEEDS = Integer.getInteger("panal.life.seeds", 20_000);
     private static final Duration GRACE = Duration.ofSeconds(10);
@@ -84,7 +84,8 @@ class ContainerLifeInvariantsTest {
         }
     }
 
-    /// A report comes out of order, and perhaps again later; or it is lost.
+    /// Picks a random pending exit report, and delivers the report out of order, duplicates the report, or drops
+    /// the report.
     private static void misdeliver(SimulatedContainerHost host, RandomGenerator random) {
         if (!host.exitReports.isEmpty()) {
             int which = random.nextInt(host.exitReports.size());

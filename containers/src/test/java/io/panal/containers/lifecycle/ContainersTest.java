@@ -28,7 +28,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/// Runs containers with a real containerd and runc.
+/// Verifies the container lifecycle, exec, attach, logs and resource limits with a real containerd and runc.
 @RequiresRoot
 class ContainersTest {
     private static Host host;

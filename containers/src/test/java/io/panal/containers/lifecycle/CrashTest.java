@@ -30,8 +30,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Kills the daemon and containerd. Containers must continue, and the next daemon must find what they did
-/// meanwhile.
+/// Verifies recovery after the daemon or containerd is killed: containers must keep running, and the next daemon
+/// must find the output and the exits that occurred meanwhile.
 @RequiresRoot
 class CrashTest {
     private Host host;

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// Removes the empty parent control groups of a test's containers.
+/// Removes the empty parent cgroups of a test's containers.
 final class EmptyCgroups {
     private EmptyCgroups() {}
 

@@ -9,6 +9,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
+/// Verifies that [EventQueue] applies backpressure instead of dropping events.
 class EventQueueTest {
     @Test
     void aSlowListenerBlocksTheSenderAndLosesNoEvent() throws Exception {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// The output of additional processes for readers that are slow.
+/// Verifies how the output of exec processes is buffered for slow readers.
 @Timeout(60)
 @RequiresRoot
 class ExecutionTest {
@@ -28,7 +28,8 @@ class ExecutionTest {
         host.close();
     }
 
-    /// Reads the output only after the process has been cleaned up.
+    /// Runs a shell script as an exec, and returns the size of the output in bytes. Reads the output only after
+    /// the process has been cleaned up.
     private static int lateOutputBytes(String script) throws Exception {
         var id = host.run(Host.plan("sleep", "1000"));
         var execution = host.containers.exec(id, ExecPlan.of("sh", "-c", script));

@@ -19,9 +19,12 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/// Verifies that [FileArchive] preserves file capabilities and links in tar archives, also under a private root
+/// directory.
 @RequiresRoot
 class FileArchiveTest {
-    /// `setcap cap_net_raw+ep`, as the kernel stores it (linux/capability.h, revision 2).
+    /// The extended attribute that `setcap cap_net_raw+ep` writes, as the kernel stores the value
+    /// (linux/capability.h, revision 2).
     private static final byte[] NET_RAW = {1, 0, 0, 2, 0, 32, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0};
 
     @Test
@@ -40,7 +43,8 @@ class FileArchiveTest {
         assertThat(FileCapabilities.read(bytes(directory))).isEmpty();
     }
 
-    /// In a new process, which has loaded no class yet and has no temporary directory.
+    /// Verifies that archiving under a private root works in a new JVM, which has loaded no class yet and has no
+    /// temporary directory.
     @Test
     void theFirstArchiveUnderAPrivateRootNeedsNoTemporaryDirectory(@TempDir Path root) throws Exception {
         Path program =
@@ -66,6 +70,8 @@ class FileArchiveTest {
         assertThat(FileCapabilities.read(bytes(root.resolve("copy/twin")))).isEqualTo(NET_RAW);
     }
 
+    /// The main class of the child JVM, which copies `/bin` through a tar archive under the root directory in the
+    /// first argument.
     static final class FirstCopy {
         public static void main(String[] arguments) throws IOException {
             FileArchive.loadClasses();

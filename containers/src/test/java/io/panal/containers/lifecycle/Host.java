@@ -23,7 +23,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/// A host for a test: its own containerd in a temporary directory, with busybox in its store.
+/// A container host for tests: a dedicated containerd in a temporary directory, with busybox in the image store.
 final class Host implements AutoCloseable {
     private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -47,7 +47,8 @@ final class Host implements AutoCloseable {
         containers = Containers.open(containerd, settings, (event, _) -> events.add(event));
     }
 
-    /// Leaves everything as a killed daemon does, without notifying anyone.
+    /// Simulates a daemon crash: disconnects from containerd, leaves all containers and files unchanged, and sends
+    /// no notification.
     void killDaemon() {
         containers.close();
         containerd.close();
@@ -57,7 +58,10 @@ final class Host implements AutoCloseable {
         open();
     }
 
-    /// Ends all processes at once and empties the run directory, as a reboot does.
+    /// Simulates a reboot: kills containerd, the shim and the container's process, empties the run directory, and
+    /// starts containerd and the daemon again.
+    ///
+    /// @param pid the PID of the running container
     void simulatePowerFailure(int pid) throws IOException {
         killDaemon();
         process.stopSupervising();
@@ -107,7 +111,7 @@ final class Host implements AutoCloseable {
         return plan("sh", "-c", script);
     }
 
-    /// Creates and starts a container.
+    /// Creates and starts a container, and returns the container's ID.
     String run(ContainerPlan plan) throws IOException {
         containers.create(plan);
         containers.start(plan.id());

@@ -8,6 +8,7 @@ import io.panal.kernel.memory.MemoryAccount;
 import io.panal.kernel.memory.MemoryOwner;
 import org.junit.jupiter.api.Test;
 
+/// Verifies how an exec's [OutputBuffer] behaves when the daemon's [MemoryAccount] is exhausted.
 class OutputMemoryTest {
     @Test
     void aFullAccountTruncatesOnlyAUsersOutputAndAddsAWarning() throws Exception {

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Verifies that [PauseGuard] thaws frozen cgroups only if the daemon stops responding.
 class PauseGuardTest {
     @ParameterizedTest
     @CsvSource({"freezer.state, FROZEN, THAWED", "cgroup.freeze, 1, 0"})

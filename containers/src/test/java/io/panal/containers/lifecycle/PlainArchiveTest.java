@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/// Verifies that [PlainArchive] decompresses the archive formats that dockerd accepts.
 @Timeout(30)
 @RequiresPrograms({"bzip2", "xz", "zstd"})
 class PlainArchiveTest {

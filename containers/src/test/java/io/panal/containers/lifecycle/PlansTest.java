@@ -32,6 +32,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.json.JsonMapper;
 
+/// Verifies how container plans are stored and translated for runc: users, signals, capabilities, environment
+/// variables and cgroup limits.
 class PlansTest {
     private static final Accounts ACCOUNTS = new Accounts(
             "root:x:0:0:root:/root:/bin/sh\nweb:x:33:34::/var:/bin/false\nbroken\n",
@@ -57,7 +59,8 @@ class PlansTest {
                 .isEqualTo(Stream.of(groups.split(" ")).map(Long::parseLong).toList());
     }
 
-    /// The tests' kernels may have neither AppArmor nor SELinux, so this checks what runc gets.
+    /// Verifies that an exec process inherits the security settings of the container's main process. The test's
+    /// kernel may have neither AppArmor nor SELinux, so the test checks the specification for runc.
     @ParameterizedTest(name = "privileged: {0}")
     @CsvSource({"false", "true"})
     void anExecInheritsTheConfinementOfTheMainProcess(boolean privileged) throws Exception {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/// A new daemon starts, whatever the records and files of containers contain.
+/// Verifies that a new daemon starts even if the stored records or files of containers are corrupt or oversized.
 @RequiresRoot
 class RecordsTest {
     private Host host;

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/// A [ContainerLife] with a host around it: a task, a disk, a network and a clock. It checks the invariants of
+/// Runs a [ContainerLife] against a simulated containerd task, disk, network and clock. Checks the invariants of
 /// `docs/decisions/container-life.md` at each effect.
 final class SimulatedContainerHost {
     static final int TERM = 15;
@@ -27,16 +27,16 @@ final class SimulatedContainerHost {
         STOPPED
     }
 
-    /// Whether the next action fails.
+    /// Injects faults: decides whether the next action fails.
     BooleanSupplier actionFails = () -> false;
-    /// Whether the daemon dies before the next effect.
+    /// Injects faults: decides whether the daemon crashes before the next effect.
     BooleanSupplier daemonCrashes = () -> false;
 
     private final List<Object> history = new ArrayList<>();
     final List<ContainerEvent> publishedEvents = new ArrayList<>();
     final Map<Long, LifeRequest> pendingRequests = new HashMap<>();
     final Map<Long, Outcome> responses = new HashMap<>();
-    /// Reports of ends that containerd has not delivered yet.
+    /// The process exit events that the simulated containerd has not delivered yet.
     final List<LifeEvent.ProcessEnded> exitReports = new ArrayList<>();
 
     LifePolicy policy;
@@ -54,11 +54,11 @@ final class SimulatedContainerHost {
     private int code;
     private boolean isFrozen;
     private boolean isKilled;
-    /// A process whose start was reported as failed.
+    /// Indicates that the container's process runs although the start was reported as failed.
     private boolean isStray;
     private boolean isReportedRunning;
     private long lastTicket;
-    /// The latest request that has stopped the container and has been answered; 0 after a start.
+    /// The ticket of the latest request that stopped the container and got a response; 0 after a start.
     private long lastStopTicket;
 
     SimulatedContainerHost(LifePolicy policy) {
@@ -74,7 +74,9 @@ final class SimulatedContainerHost {
         return life.wakeAt();
     }
 
-    /// @return the request's ticket
+    /// Submits a client request to the state machine.
+    ///
+    /// @return the request's ticket, which is the key of the outcome in `responses`
     long submit(LifeRequest request) {
         pendingRequests.put(++lastTicket, request);
         deliver(new LifeEvent.RequestReceived(lastTicket, request, now));
@@ -91,7 +93,8 @@ final class SimulatedContainerHost {
         deliver(new LifeEvent.PolicySet(next));
     }
 
-    /// The process ends, unless it is frozen. The daemon does not know yet.
+    /// Lets the container's process exit, unless the process is frozen. Only queues the exit event, so the daemon
+    /// is not notified yet.
     void exit(int exitCode) {
         if (isRunning() && !isFrozen) {
             history.add("the process ends");
@@ -130,7 +133,8 @@ final class SimulatedContainerHost {
         isFrozen = false;
     }
 
-    /// Does what `Containers` and the engine do at their start.
+    /// Simulates a daemon restart: rebuilds the state machine from the stored record, as `Containers` and the
+    /// engine do at startup.
     void restartDaemon() {
         history.add("new daemon");
         pendingRequests.clear();
@@ -192,7 +196,7 @@ final class SimulatedContainerHost {
             isConnected = true;
         }
         if (action instanceof LifeEffect.StartTask(LifeRecord record)) {
-            // containerd may have started the process, and ended before it could answer or delete the task.
+            // containerd may have started the process, and crashed before responding or deleting the task.
             execute(action);
             isStray = actionFails.getAsBoolean();
             task = isStray ? TaskStatus.RUNNING : TaskStatus.NONE;
@@ -326,7 +330,7 @@ final class SimulatedContainerHost {
         return pendingRequests.values().stream().anyMatch(kind::isInstance);
     }
 
-    /// Ends the faults, lets everything happen that is due, and checks the invariants of a container at rest.
+    /// Stops injecting faults, runs all pending timers and events, and checks the invariants of an idle container.
     void settle() {
         actionFails = () -> false;
         daemonCrashes = () -> false;
@@ -352,7 +356,8 @@ final class SimulatedContainerHost {
         }
     }
 
-    /// Whether a request may stay open for ever.
+    /// Returns whether a request may remain without a response indefinitely: a wait whose condition is not met, or
+    /// a stop or restart without a timeout.
     private boolean mayStayPending(LifeRequest request) {
         return switch (request) {
             case LifeRequest.Wait(WaitCondition condition) ->

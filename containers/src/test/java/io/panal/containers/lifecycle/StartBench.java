@@ -11,10 +11,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 
-/// Measures the time from a container's creation until it runs, compared with `ctr run` in the same containerd.
+/// Benchmarks the time to create and start a container, compared with `ctr run` in the same containerd.
 ///
-/// The arguments are the number of containers, and how many start at a time:
-/// `... io.panal.containers.lifecycle.StartBench 50 8`.
+/// The arguments are the number of containers and the number of concurrent starts: `...
+/// io.panal.containers.lifecycle.StartBench 50 8`.
 final class StartBench {
 
     private StartBench() {}

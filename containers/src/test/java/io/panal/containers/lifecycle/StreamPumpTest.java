@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/// Verifies that [StreamPump] detects the end of a named pipe only when the pipe has no writer.
 class StreamPumpTest {
     @TempDir
     Path directory;

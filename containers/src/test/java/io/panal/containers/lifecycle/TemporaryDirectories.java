@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 
-/// Deletes the temporary directories of tests.
+/// Deletes the temporary directories of tests recursively.
 final class TemporaryDirectories {
     private TemporaryDirectories() {}
 

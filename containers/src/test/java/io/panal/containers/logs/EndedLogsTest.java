@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Verifies how a closed container log is archived by [PackedLogs], and how forwarding to a log driver resumes.
 @Timeout(60)
 class EndedLogsTest {
     @TempDir

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.json.JsonMapper;
 
+/// Verifies the `json-file` log of a container: line format, rotation, compression, queries and crash recovery.
 class LogFileTest {
     @TempDir
     private Path directory;
@@ -184,7 +185,8 @@ class LogFileTest {
         }
     }
 
-    /// Each turn of the thread compresses one file, and the log then queues again.
+    /// Waits until the compression thread has processed up to `files` rotated files. Each job of the thread
+    /// compresses a single file, and the log then queues the next job.
     private static void awaitCompression(int files) {
         for (int turn = 0; turn <= files; turn++) {
             CompletableFuture.runAsync(() -> {}, CompressedFiles.THREAD).join();

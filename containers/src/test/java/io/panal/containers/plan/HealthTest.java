@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Verifies how the results of health check probes determine a container's [Health].
 class HealthTest {
     private static final Instant START = Instant.parse("2026-01-02T03:04:05Z");
 
@@ -22,7 +23,10 @@ class HealthTest {
                 retries);
     }
 
-    /// Applies one probe per second, given by their exit codes.
+    /// Returns a container's health after a series of probes at intervals of a second.
+    ///
+    /// @param codes the exit codes of the probes, separated by spaces
+    /// @param startPeriod the start period in seconds
     private static Health healthAfterProbes(String codes, HealthPlan plan, int startPeriod) {
         Health health = Health.INITIAL;
         Instant at = START;

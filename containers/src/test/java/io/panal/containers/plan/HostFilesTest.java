@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/// Verifies how a container's `resolv.conf` is derived from the host's file and the container's DNS options.
 class HostFilesTest {
     private static final List<String> HOST_RESOLV_CONF = List.of(
             "# by hand", "nameserver 192.0.2.1", "nameserver 192.0.2.2", "search office.example", "options rotate");

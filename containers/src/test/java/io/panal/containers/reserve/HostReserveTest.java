@@ -14,7 +14,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The arithmetic, on files as version 2 has them. `ProblemsIT` has the real kernel.
+/// Verifies how [HostReserve] computes the memory and PID limits of all containers, on fake cgroup v2 files.
+/// `ProblemsIT` tests with the real kernel.
 class HostReserveTest {
     private static final long MIB = 1 << 20;
 

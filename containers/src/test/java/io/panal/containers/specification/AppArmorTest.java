@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Compiles the rules with the parser of Debian's package, without loading them into the kernel.
+/// Verifies the default AppArmor profile, and which containers get the profile. Compiles the rules with the parser
+/// from Debian's package, without loading the rules into the kernel.
 class AppArmorTest {
     private static final Path FOLDER = Path.of("target", "apparmor").toAbsolutePath();
 

@@ -12,6 +12,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Verifies that bind mounts of Docker's directories and socket are redirected to Panal's, but only on a host
+/// without Docker.
 class DockerPathsTest {
     @TempDir
     private Path folder;

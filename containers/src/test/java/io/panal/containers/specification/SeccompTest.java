@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
+/// Verifies the default seccomp profile against Docker Engine 29.10, and the parsing of custom profiles.
 class SeccompTest {
     private static final List<String> DEFAULT_CAPABILITIES = defaultCapabilities();
 
@@ -49,7 +50,10 @@ class SeccompTest {
         });
     }
 
-    /// The release whose profile `seccomp.txt` was compared with. For a newer one, compare again and change both.
+    /// Verifies that the default profile allows the newer system calls that Docker Engine 29.10 allows.
+    ///
+    /// `seccomp.txt` was compared with the profile of that release. For a newer release, compare again, and update
+    /// both the file and this test.
     @ParameterizedTest
     @ValueSource(
             strings = {

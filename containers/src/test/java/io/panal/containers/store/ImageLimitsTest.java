@@ -12,6 +12,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/// Verifies the limits of [ImageStore] on the size and the heap use of image configurations, with a real
+/// containerd.
 @RequiresRoot
 class ImageLimitsTest {
     private static final String OVERSIZED_CONFIGURATION = "{\"comment\":\"%s\"}".formatted("x".repeat(1 << 20));

@@ -11,12 +11,14 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/// Verifies that [ImageStore] loads containerd's image records even if the list exceeds gRPC's message size limit.
 @RequiresRoot
 class ImageRecordsTest {
     @TempDir
     private Path directory;
 
-    /// Annotations make six records as large as 90,000 usual ones. Their blobs do not exist.
+    /// Verifies that all image names are found although the records do not fit into a single gRPC message.
+    /// Annotations make six records as large as 90,000 typical records. The images' blobs do not exist.
     @Test
     void namesThatDoNotFitIntoOneMessageAreAllFound() throws Exception {
         List<String> names = List.of("1", "a:1", "b:1", "a.b/c:1", "c:21", "d:2");

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/// Verifies which partially written blobs [PartialBlobs] keeps for resuming a pull, and which blobs are deleted.
 class PartialBlobsTest {
     @TempDir
     private Path directory;

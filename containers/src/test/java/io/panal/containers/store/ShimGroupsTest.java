@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/// Verifies that containers of different stacks never share a containerd shim.
 class ShimGroupsTest {
     @Test
     void stacksShareNoShim() {

@@ -13,10 +13,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
-/// The fields that a deployer may set, whoever it is. `AllowedFieldsTest` fails for a new one until it
-/// is here, or in that test's list of refused ones.
+/// The allowlist of spec fields that any deployer (non-admin user) may set. `AllowedFieldsTest` fails for a new
+/// field until the field is listed here or in that test's list of denied fields.
 final class AllowedFields {
-    /// A line has the path of a record, then its fields. [ServiceRights] checks those that name other objects.
+    /// The JSON paths of the service spec fields that deployers may set. Each line has a record's path, then the
+    /// record's fields. [ServiceRights] checks the fields that refer to other objects.
     static final Set<String> SERVICE_FIELDS = parsePaths("""
             : Name Labels Mode
             UpdateConfig: Parallelism Delay FailureAction Monitor MaxFailureRatio Order
@@ -56,8 +57,9 @@ final class AllowedFields {
     static final Set<String> NETWORK_FIELDS =
             parsePaths(": Name Labels Driver Options Internal Attachable EnableIPv6 IPAM.Driver");
 
-    /// By the end of a path: what its values, or the keys of its map, must match. The capabilities are Docker's
-    /// default ones without `NET_RAW`, and the sysctls those that Kubernetes calls safe.
+    /// The patterns that a field's values or map keys must match; the table selects fields by path suffix.
+    ///
+    /// The capabilities are Docker's defaults without `NET_RAW`, and the sysctls are Kubernetes' safe set.
     private static final Map<String, Pattern> VALUE_PATTERNS = parsePatterns("""
             .Mounts.Type volume|tmpfs|image
             .DriverConfig.Name local
@@ -96,7 +98,7 @@ final class AllowedFields {
         return patterns;
     }
 
-    /// The first field that is set and not allowed, such as `TaskTemplate.ContainerSpec.Mounts.Type bind`.
+    /// Returns the first field that is set but not allowed, such as `TaskTemplate.ContainerSpec.Mounts.Type bind`.
     static Optional<String> findForbiddenField(Record spec, Set<String> allowed) {
         return findForbiddenField("", Codec.JSON.tree(spec), allowed).map(path -> path.substring(1));
     }
@@ -128,13 +130,15 @@ final class AllowedFields {
         return isSet ? Optional.of(path) : Optional.empty();
     }
 
+    /// Returns the strings to match against a value pattern: an object's keys, an array's elements, or a scalar.
     private static Stream<String> valuesOrKeys(JsonNode node) {
         return node.isObject()
                 ? node.propertyNames().stream()
                 : node.isArray() ? node.valueStream().flatMap(AllowedFields::valuesOrKeys) : Stream.of(node.asString(""));
     }
 
-    /// The first label of Panal that the table does not give to deployers.
+    /// Describes the first reserved Panal label that is unknown or that deployers may not set; empty if all labels
+    /// are allowed.
     static Optional<String> findForbiddenLabel(Map<String, String> labels) {
         return labels.keySet().stream()
                 .filter(Settings::isReserved)

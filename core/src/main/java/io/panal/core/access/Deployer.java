@@ -38,32 +38,38 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// What a user who is no administrator may change. Each public method returns why it may not; empty if it may.
+/// Authorizes the changes of a deployer, a user who is not an administrator. Each check returns the reason for a
+/// denial, or empty if the change is allowed.
 public final class Deployer {
-    /// No longer name can be granted to a user, or begin the name of a service.
+    /// The maximum length of a stack name. A longer name can neither be granted to a user nor prefix a service
+    /// name.
     private static final int STACK_CHARACTERS_MAX = 64;
 
     private final User user;
     private final View view;
-    /// The results for stored services: one request may reach a service through hundreds of volumes.
+    /// Caches the check results for stored services, because a request may reach the same service through hundreds
+    /// of volumes.
     private final Map<Id<Service>, Optional<String>> serviceRefusals = new LinkedHashMap<>();
 
     private final Map<String, Boolean> ownedVolumes = new LinkedHashMap<>();
 
-    /// Creates the checks for one request. They are not thread-safe.
+    /// Creates the checks for a single request. Not thread-safe.
     public Deployer(User user, View view) {
         this.user = user;
         this.view = view;
     }
 
+    /// Returns the user whose request is being authorized.
     public User user() {
         return user;
     }
 
+    /// Returns the cluster state against which the request is checked.
     public View view() {
         return view;
     }
 
+    /// Returns whether the object belongs to a stack to which this user may deploy.
     boolean owns(Stored<?> object) {
         return user.rights().canDeploy(Stacks.of(object, view));
     }
@@ -72,11 +78,16 @@ public final class Deployer {
         return "user %s may not use %s: only an administrator may".formatted(user.name(), Printable.line(feature, 300));
     }
 
+    /// Returns a denial message that names the `panal user update` option with which an administrator can grant
+    /// the right.
     String missingGrantMessage(String feature, String option) {
         return "user %1$s may not use %2$s: an administrator can grant it with `panal user update %1$s %3$s`"
                 .formatted(user.name(), Printable.line(feature, 300), Printable.line(option, 300));
     }
 
+    /// Returns a denial unless this user may deploy to the stack.
+    ///
+    /// @param stack the stack's name; empty for an object outside any stack
     public Optional<String> refusalOfStack(String stack) {
         if (user.rights().canDeploy(stack)) {
             return Optional.empty();
@@ -88,8 +99,10 @@ public final class Deployer {
                         : missingGrantMessage("the role deploy in stack " + stack, "--deploy " + stack));
     }
 
-    /// Changing, removing or entering an object as it is. A new image under an administrator's bind mount would
-    /// be root.
+    /// Returns a denial unless this user may change, remove or exec into an existing object.
+    ///
+    /// The object's current spec must be within the user's rights: a new image under an administrator's bind mount
+    /// would give root access.
     public Optional<String> refusalToUse(Stored<?> object) {
         String stack = Stacks.of(object, view);
         var rights = new ServiceRights(this, view, stack);
@@ -113,6 +126,7 @@ public final class Deployer {
         });
     }
 
+    /// Returns the reason why a stored service exceeds this user's rights, if any, and caches the result.
     private Optional<String> findExcess(Service service, ServiceRights rights) {
         Optional<String> refusal =
                 Objects.requireNonNullElseGet(serviceRefusals.get(service.id()), () -> rights.refusal(service.spec()));
@@ -128,7 +142,8 @@ public final class Deployer {
                         && view.servicesMounting(name).stream().allMatch(this::owns));
     }
 
-    /// A task may be older than its service's spec.
+    /// Returns a denial if a task's service or the task's own revision exceeds this user's rights. A task may be
+    /// older than the service's spec.
     private Optional<String> refusalOfTask(Task task, ServiceRights rights) {
         Optional<Service> service = view.services().find(task.serviceId());
         if (service.isEmpty()) {
@@ -153,7 +168,8 @@ public final class Deployer {
                 .or(() -> rights.refusalOfExtensions(revision.extensions()));
     }
 
-    /// The stock client finds a stack's objects by their names, so nobody may take those of another stack.
+    /// Returns a denial unless a new object's name has the prefix of the user's stack, and of no foreign stack.
+    /// The stock Docker client finds a stack's objects by name.
     private Optional<String> refusalOfName(String name, Map<String, String> labels) {
         String stack = Stacks.of(labels);
         return refusalOfStack(stack).or(() -> {
@@ -166,7 +182,10 @@ public final class Deployer {
         });
     }
 
-    /// Whether a name begins with that of a foreign stack which has at least so many letters. DNS ignores case.
+    /// Returns whether a name begins with `STACK_` for a stack to which this user may not deploy. Also tries lower
+    /// case, because DNS ignores case.
+    ///
+    /// @param minLength the minimum length of the stack names to consider
     boolean hasForeignStackPrefix(String name, int minLength) {
         return IntStream.range(minLength, Math.min(name.length(), STACK_CHARACTERS_MAX + 1))
                 .filter(at -> name.charAt(at) == '_')
@@ -180,11 +199,14 @@ public final class Deployer {
                 || !view.inStack(Kind.USER, name).isEmpty();
     }
 
+    /// Returns the reason why this user may not create the service; empty if allowed.
     public Optional<String> refusalToCreate(Id<Service> id, ServiceSpec spec, UnclaimedVolumes unclaimed) {
         return refusalOfName(spec.name(), spec.labels()).or(() -> refusalOfNewSpec(id, spec, unclaimed));
     }
 
-    /// @param next the new spec, also that of a rollback
+    /// Returns the reason why this user may not update the service; empty if allowed.
+    ///
+    /// @param next the new spec, or the spec that a rollback restores
     public Optional<String> refusalToChange(Service service, ServiceSpec next, UnclaimedVolumes unclaimed) {
         return refusalToUse(service)
                 .or(() -> refusalOfStackChange(service, next.labels()))
@@ -197,6 +219,8 @@ public final class Deployer {
                 : Optional.of(adminOnlyMessage("another value in the label " + Deployment.STACK));
     }
 
+    /// Checks a new or updated service spec against this user's rights, quotas, name claims and stack limits, and
+    /// returns the first denial.
     private Optional<String> refusalOfNewSpec(Id<Service> id, ServiceSpec spec, UnclaimedVolumes unclaimed) {
         String stack = Stacks.of(spec.labels());
         return refusalOfSize(spec)
@@ -220,7 +244,8 @@ public final class Deployer {
                 .or(() -> new VolumeRights(this).refusal(id, spec));
     }
 
-    /// Returns why a spec is too large. It parses the labels only of one that has few enough bytes.
+    /// Returns a denial if a spec has too many bytes or values. The labels are parsed only if the spec passes the
+    /// byte limit.
     public Optional<String> refusalOfSize(Object spec) {
         if (Codec.BINARY.write(spec).length > StackLimit.SPEC_BYTES.max()) {
             return Optional.of(
@@ -233,7 +258,10 @@ public final class Deployer {
                 : Optional.empty();
     }
 
-    /// Pinning would make a volume the stack's own, and only its node knows whose it is now.
+    /// Returns a denial if this user may not mount a volume, such as an unclaimed volume that already exists on a
+    /// node.
+    ///
+    /// Pinning would assign such a volume to the stack, and only the node has a record of the current owner.
     private Optional<String> refusalOfVolume(VolumeUse use, UnclaimedVolumes unclaimed) {
         Collection<Service> mounting = view.servicesMounting(use.name());
         if (view.volumeNamed(use.name()).isEmpty()
@@ -251,7 +279,8 @@ public final class Deployer {
                         .findFirst();
     }
 
-    /// A volume counts before it is pinned, because one spec can name hundreds.
+    /// Returns a denial if a spec would raise the stack's volumes above the limit. Volumes count even before being
+    /// pinned, because a single spec can name hundreds.
     private Optional<String> refusalOfVolumeCount(ServiceSpec spec, String stack) {
         if (spec.mounts().isEmpty()) {
             return Optional.empty();
@@ -288,7 +317,8 @@ public final class Deployer {
                 : Optional.empty();
     }
 
-    /// An alias must not make a service the judge of requests to one that this user may not change.
+    /// Returns a denial if a new name or alias would make the service the auth service of another service that
+    /// this user may not change.
     private Optional<String> refusalOfAuthName(Id<Service> id, ServiceSpec spec, String stack) {
         List<String> previous = view.services().find(id).stream()
                 .flatMap(service -> RouteLink.IS_CALLED.namesOf(service.spec()))
@@ -308,6 +338,7 @@ public final class Deployer {
         return view.inStack(kind, Stacks.of(labels)).stream();
     }
 
+    /// Returns the reason why this user may not create the network; empty if allowed.
     public Optional<String> refusalToCreate(Network.NetworkSpec spec) {
         return refusalOfName(spec.name(), spec.labels())
                 .or(() -> refusalOfSize(spec))
@@ -317,6 +348,7 @@ public final class Deployer {
                         .map(this::adminOnlyMessage));
     }
 
+    /// Describes a network's forbidden driver or option, or the stack's exhausted network limit; empty if allowed.
     private Optional<String> forbiddenPart(Network.NetworkSpec spec) {
         if (!spec.driver().equals("overlay")) {
             return Optional.of("another Driver than overlay");
@@ -332,6 +364,7 @@ public final class Deployer {
                 : Optional.empty();
     }
 
+    /// Returns the reason why this user may not create the secret; empty if allowed.
     public Optional<String> refusalToCreate(Secret.SecretSpec spec) {
         return refusalToCreateFile(spec.name(), spec.labels(), spec.data())
                 .or(() -> view.secretNamed(spec.name()).isEmpty() && isReferencedByForeignLabel(spec.name())
@@ -340,7 +373,8 @@ public final class Deployer {
                         : Optional.empty());
     }
 
-    /// A rollback may bring back a label whose secret was removed.
+    /// Returns whether a new secret of this name would be picked up by a service label that this user could not
+    /// have written. Previous specs count, because a rollback may restore a label whose secret was removed.
     private boolean isReferencedByForeignLabel(String secret) {
         return view.findSecretReferrers(Kind.SERVICE, secret).stream()
                 .anyMatch(service -> Stream.concat(Stream.of(service.spec()), service.previousSpec().stream())
@@ -355,6 +389,7 @@ public final class Deployer {
                                 && view.secretOfLabel(name, spec.labels()).isEmpty()));
     }
 
+    /// Returns whether a service is a deployer's, and this user's rights would have sufficed to submit the spec.
     private boolean mayHaveWritten(Service service, ServiceSpec spec) {
         return service.isConfined()
                 && refusalToUse(service).isEmpty()
@@ -363,7 +398,7 @@ public final class Deployer {
                         .isEmpty();
     }
 
-    /// A secret or a config.
+    /// Returns the reason why this user may not create the secret or config; empty if allowed.
     public Optional<String> refusalToCreateFile(String name, Map<String, String> labels, String data) {
         var files = Stream.concat(
                         inStack(Kind.SECRET, labels).map(secret -> secret.spec().data()),
@@ -385,7 +420,8 @@ public final class Deployer {
                         .map(this::adminOnlyMessage));
     }
 
-    /// A leader of release 0.2.0 would take such a secret for the repository.
+    /// Returns whether a volume's labels use this name for the backup repository. A leader of release 0.2.0 would
+    /// mistake a deployer's secret of that name for the repository.
     private boolean isBackupRepositoryName(String name, String stack) {
         Stream<Map<String, String>> mounted = view.findSecretReferrers(Kind.SERVICE, name).stream()
                 .filter(service -> Stacks.of(service, view).equals(stack))
@@ -400,7 +436,7 @@ public final class Deployer {
                 });
     }
 
-    /// New labels of a secret or a config.
+    /// Returns the reason why this user may not set these labels on a secret or config; empty if allowed.
     public Optional<String> refusalToRelabel(Stored<?> file, Map<String, String> labels) {
         return refusalToUse(file)
                 .or(() -> refusalOfStackChange(file, labels))

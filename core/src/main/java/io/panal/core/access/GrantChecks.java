@@ -13,21 +13,24 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Finds the features in a request for which a deployer lacks the [Grant]. It expands no template.
+/// Finds the features in a request for which a deployer (non-admin user) lacks the [Grant]. Templates are
+/// detected, but not expanded.
 ///
-/// A refusal names all missing grants of the request, so that one command gives them.
+/// A denial lists all missing grants of the request, so that a single command can grant them.
 public record GrantChecks(Deployer deployer) {
-    /// `panal stack deploy` writes this into a variable for two braces that are no placeholder.
+    /// The template escape that `panal stack deploy` writes into an environment variable for a literal `{{`.
     private static final String ESCAPED_BRACES = "{{\"{{\"}}";
 
+    /// A use of a feature that needs a grant, with a description for the denial message.
     private record FeatureUse(Grant grant, String description) {}
 
-    /// Returns why the user may not call a route; empty if no grant is missing.
+    /// Returns the reason why the user may not call an API route; empty if no grant is missing.
     public Optional<String> refusal(Operation operation) {
         String command = "`%s`".formatted(operation.action().replace('.', ' '));
         return refusalOfUses(operation.access().grants().stream().map(grant -> new FeatureUse(grant, command)));
     }
 
+    /// Returns a denial if a service's labels or templates need a grant that the user lacks.
     Optional<String> refusal(ServiceSpec spec) {
         Stream<String> logOptions =
                 spec.taskTemplate().logDriver().stream().flatMap(driver -> driver.options().values().stream());
@@ -38,7 +41,7 @@ public record GrantChecks(Deployer deployer) {
                 .flatMap(uses -> uses));
     }
 
-    /// Returns why the user may not create a secret or config with this template driver.
+    /// Returns a denial if a secret or config is a template, and the user lacks the grant for templates.
     public Optional<String> refusalOfFile(String name, Optional<ContainerSpec.Mount.LogDriverLike> templating) {
         return refusalOfUses(featuresOfFile(name, templating));
     }

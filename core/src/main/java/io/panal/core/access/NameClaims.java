@@ -17,14 +17,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Keeps a deployer from capturing a name by which somebody else refers to an absent object.
+/// Prevents a deployer from hijacking a name by which another user's service refers to an object that does not
+/// exist yet.
 ///
-/// A name does not prove a stack: `shop_sso_login` fits both `shop` and `shop_sso`. If the reference comes first,
-/// the deployer's object is refused. If the object comes first, the author of the reference gets a warning.
+/// A name does not identify a stack: `shop_sso_login` fits both `shop` and `shop_sso`. If the reference comes
+/// first, the deployer's object is rejected. If the object comes first, the author of the reference gets a
+/// warning.
 public final class NameClaims {
     private NameClaims() {}
 
-    /// Returns why a deployer may not create a service that others name as their auth service or dependency.
+    /// Returns a denial if a deployer's new service has a name that another user's service uses for an auth
+    /// service or dependency.
     static Optional<String> refusalOfService(Deployer deployer, ServiceSpec spec) {
         View view = deployer.view();
         String name = spec.name();
@@ -45,8 +48,8 @@ public final class NameClaims {
                 : Optional.empty();
     }
 
-    /// Returns why a deployer may not define a middleware of Traefik that an administrator's service uses.
-    /// Services of other stacks never see a deployer's middlewares.
+    /// Returns a denial if a deployer defines a Traefik middleware that an administrator's service in the same
+    /// stack uses. A deployer's middlewares never apply to other stacks.
     static Optional<String> refusalOfMiddlewares(Deployer deployer, ServiceSpec spec) {
         View view = deployer.view();
         List<String> added = RouteLink.DEFINES
@@ -73,8 +76,8 @@ public final class NameClaims {
                 TraefikMiddleware.allOf(spec.labels()).values().stream().flatMap(chain -> chain.chainMembers().stream()));
     }
 
-    /// Returns the services that must remember the stack of a removed service, each with its new binding. Most
-    /// need none, because the name implies the right stack.
+    /// Returns updated copies of the services that refer to a removed service, with the name bound to the removed
+    /// service's stack. Most references need no binding, because the name implies the right stack.
     public static List<Service> bindToRemoved(Service removed, View view) {
         String name = removed.spec().name();
         String stack = Stacks.of(removed, view);
@@ -86,7 +89,8 @@ public final class NameClaims {
                 .toList();
     }
 
-    /// Returns the stack in which a service expects another: the recorded one, its own, or the longest that fits.
+    /// Returns the stack in which a referenced service is expected: the bound stack, else the dependent's stack if
+    /// the name has that prefix, else the longest possible prefix.
     private static String expectedStack(Service dependent, String name) {
         String stack = Stacks.of(dependent.spec().labels());
         return ServiceBindings.boundStack(dependent, name)
@@ -97,7 +101,8 @@ public final class NameClaims {
         return name.substring(0, Math.max(0, name.lastIndexOf('_')));
     }
 
-    /// Returns why a stack's rollback must not join a network that has taken the name of a recorded one.
+    /// Returns a denial of a stack's rollback if a network of the release was replaced by a network of the same
+    /// name that other deployers control.
     public static Optional<String> refusalOfNetworks(String stack, List<StackRecord.Member> members, View view) {
         return members.stream()
                 .flatMap(member -> member.needs().stream())
@@ -115,7 +120,7 @@ public final class NameClaims {
                                 .formatted(network.spec().name(), Stacks.of(network, view)));
     }
 
-    /// Returns a warning for each object in a spec that the deployers of another stack control.
+    /// Returns a warning for each object that a spec refers to and that the deployers of another stack control.
     public static List<String> warnings(ServiceSpec spec, View view) {
         return foreignObjects(spec, view)
                 .map(object -> describeUse(spec, object, view))
@@ -123,7 +128,8 @@ public final class NameClaims {
                 .toList();
     }
 
-    /// Returns the first of those warnings whose object has a name that fits another stack too.
+    /// Returns a warning for the first referenced object that another stack's deployers control and whose name
+    /// fits several stacks.
     static Optional<String> ambiguityWarning(ServiceSpec spec, View view) {
         return foreignObjects(spec, view)
                 .filter(object -> Stacks.nameOf(object, view)
@@ -180,6 +186,7 @@ public final class NameClaims {
         return objects;
     }
 
+    /// Returns whether an object belongs to another stack that has a deployer without deploy rights for `stack`.
     private static boolean isOfOtherDeployers(Stored<?> object, String stack, View view) {
         String owner = Stacks.of(object, view);
         return !owner.isEmpty()

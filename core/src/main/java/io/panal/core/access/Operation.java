@@ -6,10 +6,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/// The table of the Engine API's routes, each with its right and its object; the name is its action. A route of
-/// the host that is not here is the administrator's. Panal's clients take their paths from here.
+/// The table of Engine API routes, each with the required access and the kind of object; the constant's name is
+/// the route's action. Panal's clients take their paths from this table.
 ///
-/// A row is the administrator's too, unless it names an [Access], which says who else may call it and why.
+/// A route is for administrators only, unless the row names an [Access], which states who else may call the route
+/// and why. A host route that is not listed is also for administrators only.
 public enum Operation {
     SYSTEM_PING("GET /_ping", Subject.NONE, Place.HOST, Access.PING),
     SYSTEM_PING_HEAD("HEAD /_ping", Subject.NONE, Place.HOST, Access.PING),
@@ -152,7 +153,7 @@ public enum Operation {
     EXEC_RESIZE("POST /exec/{id}/resize", Subject.NONE, Place.TASK, Access.OWN_TASK),
     EXEC_INSPECT("GET /exec/{id}/json", Subject.NONE, Place.TASK, Access.OWN_TASK);
 
-    /// What the name in the path means, or what a list has.
+    /// The kind of object that a route's path parameter identifies, or that the route lists.
     public enum Subject {
         NONE,
         NODE,
@@ -165,7 +166,7 @@ public enum Operation {
         VOLUME
     }
 
-    /// For code that treats several kinds of objects alike.
+    /// A generic operation, for code that handles several kinds of objects alike.
     public enum Verb {
         LIST,
         CREATE,
@@ -174,19 +175,21 @@ public enum Operation {
         REMOVE,
         LOGS;
 
-        /// @param kind such as `secret`
+        /// Returns the route that applies this verb to a kind of object.
+        ///
+        /// @param kind the object kind, such as `secret`
         public Operation of(String kind) {
             return Operation.valueOf(kind.toUpperCase(Locale.ROOT) + "_" + name());
         }
     }
 
-    /// Who answers.
+    /// The component that serves a route: the receiving host, the cluster API, both, or a task's node.
     public enum Place {
         HOST,
         CLUSTER,
-        /// The host adds its own objects for an administrator; others get only the cluster's.
+        /// The cluster serves the route, and the host adds local objects for administrators only.
         BOTH,
-        /// The node that has the container.
+        /// The node that runs the container serves the route.
         TASK
     }
 
@@ -214,41 +217,49 @@ public enum Operation {
         this.place = place;
     }
 
-    /// @param route the method, a space, and the pattern of the path
+    /// Looks up the operation for a route; empty if the table lacks the route.
+    ///
+    /// @param route the HTTP method, a space, and the path pattern
     public static Optional<Operation> of(String route) {
         return Optional.ofNullable(BY_ROUTE.get(route));
     }
 
+    /// Returns the route's HTTP method, such as `POST`.
     public String method() {
         return route.substring(0, route.indexOf(' '));
     }
 
+    /// Returns the route's path pattern, such as `/services/{id}/update`.
     public String pattern() {
         return route.substring(route.indexOf(' ') + 1);
     }
 
+    /// Returns the rule for who may call this route.
     public Access access() {
         return access;
     }
 
+    /// Returns the right that a user needs to call this route.
     public Access.Right right() {
         return access.right();
     }
 
+    /// Returns the kind of object that this route addresses or lists.
     public Subject subject() {
         return subject;
     }
 
+    /// Returns the component that serves this route: host, cluster, both, or a task's node.
     public Place place() {
         return place;
     }
 
-    /// Such as `service.update`.
+    /// Returns the operation's name in dotted form, such as `service.update`.
     public String action() {
         return name().toLowerCase(Locale.ROOT).replaceFirst("_", ".").replace('_', '-');
     }
 
-    /// Whether it gets a line in the audit log even if it is allowed.
+    /// Returns whether a request is written to the audit log even when allowed.
     public boolean isAudited() {
         return switch (this) {
             case CONTAINER_EXPORT, CONTAINER_COPY_FROM, IMAGE_GET, SWARM_UNLOCK_KEY -> true;
@@ -257,7 +268,7 @@ public enum Operation {
         };
     }
 
-    /// The path for an object.
+    /// Returns the request path with an object's name or ID substituted for the placeholder, if any.
     public String path(String name) {
         int open = route.indexOf('{');
         return open < 0
@@ -265,10 +276,11 @@ public enum Operation {
                 : route.substring(route.indexOf(' ') + 1, open) + name + route.substring(route.indexOf('}') + 1);
     }
 
-    /// The name in a request's path, which is empty if the route has none; no result for a request of another
-    /// route.
+    /// Matches a request against this route, and extracts the path parameter.
     ///
-    /// @param request the method, a space, and the decoded path
+    /// @param request the HTTP method, a space, and the decoded path
+    /// @return the parameter, an empty string if the route has no parameter, or no result if the route does not
+    ///     match
     public Optional<String> match(String request) {
         int open = route.indexOf('{');
         if (open < 0) {

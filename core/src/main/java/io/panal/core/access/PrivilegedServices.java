@@ -10,11 +10,12 @@ import io.panal.core.text.Printable;
 import java.util.List;
 import java.util.Optional;
 
-/// Tells an administrator what deployers gain if a service of their stack has privileges that no grant gives.
+/// Warns an administrator that deployers could escalate privileges through a service in their stack that has
+/// privileges beyond any grant.
 public final class PrivilegedServices {
-    /// Clients set this label on each service of a compose file.
+    /// The label that clients set on each service deployed from a compose file.
     private static final String STACK_IMAGE = "com.docker.stack.image";
-    /// Limits the users that one warning names.
+    /// Limits the number of user names in a warning.
     private static final int NAMES_MAX = 5;
 
     private PrivilegedServices() {}
@@ -28,9 +29,10 @@ public final class PrivilegedServices {
         return deployers.isEmpty() ? Optional.empty() : describeEscalationRisk(spec, String.join(", ", deployers), view);
     }
 
-    /// Returns the warnings for the stacks that a change of a user opens.
+    /// Returns a warning for each privileged service in the stacks to which a user update adds deploy rights.
     ///
-    /// @param view the state before the change
+    /// @param next the user after the update
+    /// @param view the state before the update
     public static List<String> warnings(User next, View view) {
         if (next.isRemoved() || next.rights().admin()) {
             return List.of();
@@ -46,8 +48,8 @@ public final class PrivilegedServices {
                 .toList();
     }
 
-    /// Returns the warning as a refusal for `docker stack deploy`, which prints no warning about a new service.
-    /// The same holds for the warning about a name that a deployer may have captured.
+    /// Returns the privilege warning as an error if the client is `docker stack deploy`, which prints no warnings
+    /// for a new service. The same applies to the warning about a name that a deployer may have hijacked.
     public static Optional<String> refusalToCreate(ServiceSpec spec, Optional<Deployment> deployment, View view) {
         boolean hidesWarnings = spec.labels().containsKey(STACK_IMAGE)
                 && deployment.filter(Deployment::isListed).isEmpty();

@@ -12,13 +12,15 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.DoubleStream;
 
-/// What the tasks of each of a deployer's stacks may take together. Amounts are doubles, so that none overflows.
+/// The resources that are limited per stack of a deployer, summed over all tasks. Amounts are doubles to avoid
+/// overflow.
 enum Quota {
     TASKS,
     CPUS,
     MEMORY;
 
-    /// Why a service may not get this spec. A stack above its quota may still be updated and shrink.
+    /// Returns a denial if a service spec would exceed this quota, or lacks the resource limit that the quota
+    /// requires. A stack above the quota may still take updates that add no usage.
     Optional<String> refusal(Deployer deployer, Id<Service> id, ServiceSpec spec) {
         View view = deployer.view();
         long quotaLimit = quotaLimit(deployer.user().rights());
@@ -57,7 +59,8 @@ enum Quota {
                 : Optional.empty();
     }
 
-    /// A failed update brings the previous spec back without any check.
+    /// Returns the amount charged for an existing service: the maximum of the current spec, the rollback spec and
+    /// the live tasks. A failed update restores the previous spec without any check.
     private double chargedUsage(Service service, View view) {
         double fallback = service.automaticRollbackSpec().map(spec -> total(spec, view)).orElse(0.0);
         return Math.max(
@@ -65,7 +68,8 @@ enum Quota {
                 Math.max(fallback, taskSizes(service.id(), view).sum()));
     }
 
-    /// An update may pause for ever, so larger tasks count until they are replaced.
+    /// Returns a spec's total usage plus the excess of existing larger tasks. An update may pause indefinitely, so
+    /// larger tasks count until replaced.
     private double usageDuringUpdate(Id<Service> id, ServiceSpec spec, View view) {
         double desired = usagePerTask(spec.taskTemplate());
         return total(spec, view)
@@ -82,7 +86,8 @@ enum Quota {
         return chargedTaskCount(spec, view) * usagePerTask(spec.taskTemplate());
     }
 
-    /// Stopped services and completed tasks fill the managers' state, but take nothing of a node.
+    /// Returns the highest number of a service's tasks that count against this quota. Stopped services and
+    /// completed tasks count only for the task quota, because they occupy manager state but no node resources.
     private int chargedTaskCount(ServiceSpec spec, View view) {
         long most = switch (spec.withScaledCount(Long.MAX_VALUE).mode()) {
             case ServiceSpec.Mode.Replicated mode -> mode.count();
@@ -115,6 +120,7 @@ enum Quota {
         return selectAmount(rights.tasks(), rights.nanoCpus(), rights.memoryBytes());
     }
 
+    /// Returns the argument that corresponds to this quota's resource.
     private long selectAmount(long tasks, long nanoCpus, long memoryBytes) {
         return switch (this) {
             case TASKS -> tasks;

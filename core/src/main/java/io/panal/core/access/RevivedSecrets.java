@@ -6,12 +6,13 @@ import io.panal.core.store.StackHistory;
 import java.util.List;
 import java.util.Optional;
 
-/// Keeps a deployer's rollback from bringing back an administrator's pruned secret, which may be older than the
+/// Prevents a deployer's rollback from restoring an administrator's pruned secret, which may be older than the
 /// deployer's key.
 public final class RevivedSecrets {
     private RevivedSecrets() {}
 
-    /// Returns why the deployer may not return its stack to a release; empty if no pruned secret forbids it.
+    /// Returns a denial if rolling a stack back to a release would restore an administrator's pruned secret that
+    /// is not granted to the deployer.
     public static Optional<String> refusal(Deployer deployer, String stack, int release) {
         var history = new StackHistory(stack, deployer.view());
         List<String> granted = deployer.user().rights().grants().secrets();

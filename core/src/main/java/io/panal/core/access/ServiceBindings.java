@@ -12,11 +12,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// Which services the labels of a deployer's service mean. A name leads out of its stack only if it was judged to.
+/// Resolves the service names in the labels of a deployer's service. A name resolves to another stack only if that
+/// reference was authorized, which is recorded as a binding.
 public final class ServiceBindings {
     private ServiceBindings() {}
 
-    /// Whether a service may have the other as its auth service, or depend on it.
+    /// Returns whether a service may use another service as an auth service or dependency.
     public static boolean mayReference(Service dependent, ServiceSpec target, View view) {
         String stack = Stacks.of(target.labels());
         String bound = bindingsOf(dependent).get(target.name());
@@ -27,8 +28,10 @@ public final class ServiceBindings {
                 || (bound == null && wasAuthorizedBeforeBindings(dependent, target, view));
     }
 
-    /// Release 0.2.0 stored no bindings. It judged each service that existed, and let a deployer write the full
-    /// name of another stack's service only then.
+    /// Returns whether release 0.2.0, which stored no bindings, must have authorized a cross-stack reference.
+    ///
+    /// That release checked each referenced service that existed, and accepted the full name of another stack's
+    /// service only if the service existed.
     private static boolean wasAuthorizedBeforeBindings(Service dependent, ServiceSpec target, View view) {
         boolean isFullName = target.name().startsWith(Stacks.of(target.labels()) + "_")
                 && !target.name().startsWith(Stacks.of(dependent, view) + "_");
@@ -38,15 +41,19 @@ public final class ServiceBindings {
         return (isFullName || isOlder) && referencedNames(dependent.spec()).anyMatch(target.name()::equals);
     }
 
-    /// The service that a full name in the asker's labels means.
+    /// Resolves a full service name from a dependent service's labels; empty if the target is missing or the
+    /// reference is not allowed.
     public static Optional<Service> find(Service dependent, String name, View view) {
         return view.serviceNamed(name).filter(other -> mayReference(dependent, other.spec(), view));
     }
 
-    /// The deployment to store with a service that has passed [Deployer]. An administrator vouches only for names
-    /// that a change adds, so neither scaling nor a rollback opens a name that a deployer has written.
+    /// Returns the deployment record, with updated name bindings, to store with a service that [Deployer] has
+    /// authorized.
     ///
-    /// @param next the service with its new spec and its previous deployment
+    /// An administrator's change authorizes only newly added names, so neither scaling nor a rollback widens a
+    /// reference that a deployer wrote.
+    ///
+    /// @param next the service with the new spec and the previous deployment
     public static Deployment withUpdatedBindings(Service next, Deployment request, boolean isRollback, View view) {
         boolean isConfined = next.isConfined() || request.isConfined();
         if (!isConfined && bindingsOf(next).isEmpty()) {
@@ -68,12 +75,14 @@ public final class ServiceBindings {
         return request.withAuthor(new Author(request.author().map(Author::name).orElse(""), isConfined, bindings));
     }
 
-    /// Returns the one stack to which a name in a service's labels is bound.
+    /// Returns the stack to which a name in a service's labels is bound; empty if the name is unbound or may
+    /// resolve to any stack.
     static Optional<String> boundStack(Service dependent, String name) {
         return Optional.ofNullable(bindingsOf(dependent).get(name)).filter(stack -> !stack.equals(Author.ANY_STACK));
     }
 
-    /// Returns the service with a name bound to a stack; empty for one of release 0.1.0, which has no deployment.
+    /// Returns a copy of a service with a referenced name bound to a stack; empty for a service from release
+    /// 0.1.0, which has no deployment record.
     static Optional<Service> bind(Service dependent, String name, String stack) {
         Map<String, String> bindings = new TreeMap<>(bindingsOf(dependent));
         bindings.put(name, stack);

@@ -28,14 +28,17 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Judges the whole spec of a service for a deployer: at create, update and rollback, and before it enters a task.
+/// Validates a whole service spec against a deployer's rights: on create, update and rollback, and before the
+/// deployer accesses a task's container.
 ///
 /// @param stack the service's stack
 record ServiceRights(Deployer deployer, View view, String stack) {
+    /// Matches mount targets in `/dev` (except `/dev/shm`), `/proc` or `/sys`, and targets that contain `..`.
     private static final Pattern FORBIDDEN_TARGET =
             Pattern.compile("(?s)[/.]*(/|^)(dev(?!/shm/?$)|proc|sys)(/.*)?|(.*/)?\\.\\.(/.*)?");
 
-    /// @return why it is refused, with the field and who can grant it
+    /// Returns the reason why the deployer may not use a spec, naming the field and any applicable grant; empty if
+    /// allowed.
     Optional<String> refusal(ServiceSpec spec) {
         return AllowedFields.findForbiddenField(spec, AllowedFields.SERVICE_FIELDS)
                 .or(() -> AllowedFields.findForbiddenLabel(spec.labels()))
@@ -149,7 +152,8 @@ record ServiceRights(Deployer deployer, View view, String stack) {
                         .flatMap(this::refusalOfRepository));
     }
 
-    /// A deployer's own repository could be a directory of the host.
+    /// Returns a denial unless a backup repository is granted and is not defined by a stack's secret. A deployer's
+    /// own repository could point to a host directory.
     private Optional<String> refusalOfRepository(String name) {
         String field = "repository %s in the label %s".formatted(name, Label.BACKUP_TO);
         if (candidateSecrets(name).anyMatch(secret -> !Stacks.of(secret, view).isEmpty())) {
@@ -160,7 +164,8 @@ record ServiceRights(Deployer deployer, View view, String stack) {
                 : Optional.of(deployer.missingGrantMessage(field, "--backup-to " + name));
     }
 
-    /// Both meanings of a name in a label, because the second holds once the first is removed.
+    /// Returns the secrets to which a name in a label can resolve: with the stack prefix, and without. The second
+    /// applies once the first is removed.
     private Stream<Secret> candidateSecrets(String name) {
         return Stream.of(stack + "_" + name, name).flatMap(fullName -> view.secretNamed(fullName).stream());
     }
@@ -186,7 +191,8 @@ record ServiceRights(Deployer deployer, View view, String stack) {
                 : Optional.of(deployer.missingGrantMessage(field, "--networks " + name));
     }
 
-    /// In a network of others, an alias would get a share of the requests to their names.
+    /// Returns a denial for driver options, or for an alias in a shared network other than the service's
+    /// unambiguous short name. Such an alias would receive part of the traffic for other users' services.
     private Optional<String> refusalOfAliases(ServiceSpec spec, TaskSpec.NetworkTarget requested) {
         if (!requested.driverOpts().isEmpty()) {
             return Optional.of(deployer.adminOnlyMessage("Networks.DriverOpts"));
@@ -220,7 +226,9 @@ record ServiceRights(Deployer deployer, View view, String stack) {
         return label.toLowerCase(Locale.ROOT).startsWith("traefik.");
     }
 
-    /// These count whether or not the swarm reads them now. All services share the names of middlewares.
+    /// Returns a denial for a Traefik rule that yields no route, or for a middleware outside the deployer's stack,
+    /// because middleware names are global. The labels are checked even if the swarm currently ignores Traefik
+    /// labels.
     private Optional<String> refusalOfTraefikLabels(ServiceSpec spec) {
         long rules = spec.labels().keySet().stream()
                 .filter(label ->
@@ -266,7 +274,8 @@ record ServiceRights(Deployer deployer, View view, String stack) {
                 .or(() -> firstRefusal(RouteLink.ASKS.namesOf(spec), name -> refusalOfServiceReference(Label.HTTPS_AUTH, name)));
     }
 
-    /// It may not exist yet, so its name must not be one that another stack could take.
+    /// Returns a denial if a label refers to another stack's service. The target may not exist yet, so a name that
+    /// another stack could take is denied too.
     private Optional<String> refusalOfServiceReference(Setting<?> label, String name) {
         boolean isOwn = (name.startsWith(stack + "_")
                         || !name.contains("_")

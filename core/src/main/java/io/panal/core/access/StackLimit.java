@@ -1,21 +1,22 @@
 package io.panal.core.access;
 
-/// The table of the fixed limits of a deployer's stack. [StackMemory] has those that depend on the managers' heap.
+/// The fixed limits of a deployer's stack. [StackMemory] has the limits that depend on the managers' heap.
 public enum StackLimit {
-    /// Networks, each of which takes a subnet from the swarm's pool.
+    /// The number of networks, each of which takes a subnet from the swarm's pool.
     NETWORKS(20),
-    /// Named volumes, mounted or not.
+    /// The number of named volumes, mounted or not.
     VOLUMES(200),
     ROUTES(200),
-    /// Secrets and configs.
+    /// The number of secrets and configs together.
     FILES(500),
-    /// The contents of secrets and configs together, in base 64.
+    /// The total size of all secrets and configs, encoded in Base64.
     FILE_BYTES(16 << 20),
-    /// The spec of one object, as the log encodes it.
+    /// The size of a single object's spec, as encoded in the Raft log.
     SPEC_BYTES(64 << 10),
-    /// The [io.panal.core.codec.HeapSize#values] of one spec.
+    /// The number of list entries and labels ([io.panal.core.codec.HeapSize#values]) in a single spec.
     SPEC_VALUES(2_500),
-    /// The same for all specs and templates together, for each 100 tasks of the deployer's quota.
+    /// The number of list entries, labels and placeholders in all specs and templates of a stack, per 100 tasks of
+    /// the deployer's quota.
     VALUES(20_000);
 
     private final int max;
@@ -24,6 +25,7 @@ public enum StackLimit {
         this.max = max;
     }
 
+    /// Returns the highest allowed count or size in bytes.
     public int max() {
         return max;
     }

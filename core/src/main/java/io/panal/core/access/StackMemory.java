@@ -8,27 +8,33 @@ import io.panal.core.store.View;
 import io.panal.core.text.Sizes;
 import java.util.Optional;
 
-/// Divides a part of the managers' heap among the stacks that have deployers, and refuses changes beyond it.
+/// Divides part of the managers' heap among the stacks that have deployers, and rejects changes that exceed a
+/// stack's share.
 ///
-/// The check compares the state's `Footprints` before and after a command, so it needs no knowledge of commands.
+/// The check compares the state's `Footprints` before and after a command, and so is independent of the kind of
+/// command.
 ///
-/// @param stateBytes the size of the whole state from which deployers may add nothing
-/// @param shareBytes what one stack may take, including its history
+/// @param stateBytes the size of the whole cluster state above which deployers may add nothing
+/// @param shareBytes the heap that a single stack may use, including history
 public record StackMemory(long stateBytes, long shareBytes) {
-    /// The state gets one part in so many of the smallest manager's heap.
+    /// Limits the cluster state to a third of the smallest manager's heap.
     private static final int HEAP_DIVISOR = 3;
-    /// Even the only stack with a deployer leaves half for the administrators' objects.
+    /// The minimum number of shares of the state's budget, so that even a single deployer stack leaves half for
+    /// the administrators' objects.
     private static final int SHARES_MIN = 2;
-    /// More stacks are not expected to be full at once. If they are, `stateBytes` stops them.
+    /// The maximum number of shares of the state's budget. More stacks are unlikely to be full at once; otherwise
+    /// `stateBytes` limits the total.
     private static final int SHARES_MAX = 10;
-    /// A stack's history gets one part in so many of its share.
+    /// Limits a stack's release history to a quarter of the stack's share.
     private static final int HISTORY_DIVISOR = 4;
 
-    /// Beyond its share, a stack's old specs and revisions may take at most so many times as much as its present ones.
+    /// Limits the old specs and revisions of a stack above its share, as a multiple of the size of the current
+    /// specs.
     private static final int RETAINED_FACTOR_MAX = 3;
 
     private static final int TASKS_PER_VALUES_LIMIT = 100;
 
+    /// Computes the budgets from the smallest manager's heap and the number of stacks with deployers.
     public static StackMemory of(View view) {
         long stateBytes =
                 view.managers().stream().mapToLong(Node::heapBytes).min().orElse(Long.MAX_VALUE) / HEAP_DIVISOR;
@@ -37,33 +43,34 @@ public record StackMemory(long stateBytes, long shareBytes) {
         return new StackMemory(stateBytes, stateBytes / shares);
     }
 
-    /// Returns the limit of a stack's [Footprint#historyBytes].
+    /// Returns the heap budget for a stack's release history ([Footprint#historyBytes]).
     public long historyBytes() {
         return shareBytes / HISTORY_DIVISOR;
     }
 
-    /// Returns the limit of a stack's [Footprint#objectBytes].
+    /// Returns the heap budget for a stack's objects without the history ([Footprint#objectBytes]).
     public long objectBytes() {
         return shareBytes - historyBytes();
     }
 
-    /// Returns whether a deployer has written the service, and its stack is beyond [#objectBytes].
+    /// Returns whether a service was written by a deployer and belongs to a stack that exceeds the heap budget
+    /// [#objectBytes].
     public static boolean isInFullStack(Service service, View view) {
         return service.isConfined()
                 && view.footprints().ofStack(Stacks.of(service.spec().labels())).objectBytes() > of(view).objectBytes();
     }
 
-    /// Returns whether the state has outgrown `stateBytes`.
+    /// Returns whether the whole cluster state exceeds its heap budget, `stateBytes`.
     public boolean isExhausted(View view) {
         Footprint total = view.footprints().total();
         return total.objectBytes() + total.historyBytes() > stateBytes;
     }
 
-    /// Returns why a deployer may not bring the state from `before` to `after`; empty if it may.
+    /// Returns a denial if a deployer's change from `before` to `after` exceeds a memory budget; empty if allowed.
     ///
-    /// A full stack can still shrink, and take updates that ask for nothing more.
+    /// A full stack can still shrink, and take updates that request no more memory.
     ///
-    /// @param isUndo whether the command returns a service to its previous spec, which may be slightly larger
+    /// @param isUndo whether the command returns a service to the previous spec, which may be slightly larger
     public static Optional<String> refusal(User user, boolean isUndo, View before, View after) {
         StackMemory memory = of(after);
         return user.rights().deploy().stream()
@@ -71,6 +78,8 @@ public record StackMemory(long stateBytes, long shareBytes) {
                 .findFirst();
     }
 
+    /// Returns a denial if a change takes a stack above the limit for values or heap, or grows a cluster state
+    /// that is already full.
     private Optional<String> findExcess(String stack, User user, boolean isUndo, View before, View after) {
         Footprint previous = before.footprints().ofStack(stack);
         Footprint next = after.footprints().ofStack(stack);

@@ -16,16 +16,18 @@ import io.panal.core.store.View;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// Which stack an object belongs to. Its label decides, which only an administrator can change; a name proves
-/// nothing.
+/// Determines the stack to which an object belongs. Only the stack label counts, which only an administrator can
+/// change; the object's name proves nothing.
 public final class Stacks {
     private Stacks() {}
 
-    /// Empty if it belongs to none.
+    /// Returns the stack name from an object's labels; an empty string if the label is missing.
     public static String of(Map<String, String> labels) {
         return labels.getOrDefault(Deployment.STACK, "");
     }
 
+    /// Returns the name of an object's stack; an empty string for an object outside any stack. A task belongs to
+    /// its service's stack.
     public static String of(Stored<?> object, View view) {
         return switch (object) {
             case Service service -> of(service.spec().labels());
@@ -48,7 +50,7 @@ public final class Stacks {
         };
     }
 
-    /// As users know it; its id if it has no name.
+    /// Returns an object's display name, or the ID if the object has no name.
     public static String nameOf(Stored<?> object, View view) {
         return switch (object) {
             case Service service -> service.spec().name();
@@ -67,7 +69,7 @@ public final class Stacks {
         };
     }
 
-    /// Returns the users who may deploy a stack and are no administrators.
+    /// Returns the non-admin users who may deploy to a stack.
     static Stream<User> deployersOf(String stack, View view) {
         return view.inStack(Kind.USER, stack).stream()
                 .filter(user -> !user.rights().admin());

@@ -13,24 +13,29 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Decides which services may run together in the check of a backup, whoever or whatever has started it.
+/// Decides which services may run together during a backup verification, regardless of how the verification was
+/// started.
 ///
-/// A service may start there without its data, and so without its passwords. Code that a deployer controls
-/// therefore meets only services which that deployer could enter anyway. An instance serves one view.
+/// A service may start there without its data, and so without passwords. Code that a deployer controls may
+/// therefore connect only to services into which that deployer could exec anyway. An instance caches results for a
+/// single view.
 public final class TrialRights {
     private final View view;
     private final Map<Id<Service>, List<Deployer>> controllingDeployers = new TreeMap<>();
     private final Map<Id<User>, Map<Id<Service>, Boolean>> mayUseCache = new TreeMap<>();
 
+    /// Creates the checks for a given cluster state, with empty caches.
     public TrialRights(View view) {
         this.view = view;
     }
 
+    /// Returns whether a service's label allows the service to run alongside deployers' code in a backup
+    /// verification.
     static boolean isOpenToDeployers(Service service) {
         return service.spec().settings().value(Label.BACKUP_CHECK_WITH_DEPLOYERS);
     }
 
-    /// Returns whether the code of one service may connect to another in a check.
+    /// Returns whether the source service may connect to the target during a backup verification.
     public boolean mayReach(Service source, Service target) {
         List<Deployer> deployers = controllingDeployers.computeIfAbsent(source.id(), _ -> findControllers(source));
         return deployers.isEmpty()
@@ -38,7 +43,8 @@ public final class TrialRights {
                 || deployers.stream().anyMatch(deployer -> mayUse(deployer, target));
     }
 
-    /// Returns the service's author if that is a deployer, and otherwise the deployers who may enter it.
+    /// Returns the deployers who control a service's code: the author if the author is a deployer, and otherwise
+    /// all deployers who may exec into the service.
     private List<Deployer> findControllers(Service service) {
         String stack = Stacks.of(service, view);
         Optional<User> author = service.deployment()
@@ -61,7 +67,8 @@ public final class TrialRights {
         return !user.isRemoved() && !user.rights().admin() && user.rights().canDeploy(stack);
     }
 
-    /// Returns a stand-in for a deployer whose code has outlived its rights.
+    /// Returns a placeholder deployer without grants, for a service whose author has since lost the rights to the
+    /// stack.
     private Deployer placeholderDeployer(String stack) {
         var grants = new User.Grants(List.of(), List.of(), List.of(), List.of(), List.of());
         var rights = new User.Rights(false, List.of(), List.of(stack), grants, 0);

@@ -24,9 +24,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// What a user who is no administrator sees of the swarm.
+/// Filters and redacts API responses and events for a user who is not an administrator.
 ///
-/// @param rights the user's rights, or fewer
+/// @param rights the user's rights, or a subset
 public record Visibility(User user, User.Rights rights, View view) {
     private static final List<String> VISIBLE_INFO_FIELDS = List.of(
             "ID",
@@ -48,9 +48,10 @@ public record Visibility(User user, User.Rights rights, View view) {
     private static final Pattern QUOTED_COMMAND =
             Pattern.compile("(?s)(?<=command |exec: )\".*?(?= ended with exit code [0-9]|$)");
 
-    /// A filter would confirm a guess of a hidden value, so it finds only what the user deploys.
+    /// Returns a copy limited to the stacks that the user deploys, if a filter tests a hidden label value. Such a
+    /// filter would otherwise confirm a guess of the value.
     ///
-    /// @param labels the request's filters, as `NAME` or `NAME=VALUE`
+    /// @param labels the request's label filters, as `NAME` or `NAME=VALUE`
     public Visibility withFilters(List<String> labels) {
         boolean isGuess =
                 labels.stream().anyMatch(label -> label.contains("=") && !VISIBLE_LABELS.contains(label.split("=", 2)[0]));
@@ -60,11 +61,12 @@ public record Visibility(User user, User.Rights rights, View view) {
                 : this;
     }
 
-    /// An error without the command that it quotes.
+    /// Replaces any command line that an error message quotes with `(hidden)`.
     private static String redactCommand(String error) {
         return QUOTED_COMMAND.matcher(error).replaceAll("(hidden)");
     }
 
+    /// Returns whether the user may see that an object exists.
     public boolean isVisible(Stored<?> object) {
         String stack = Stacks.of(object, view);
         return switch (object) {
@@ -83,6 +85,8 @@ public record Visibility(User user, User.Rights rights, View view) {
         };
     }
 
+    /// Returns whether the user may receive an event about an object of this type.
+    ///
     /// @param stack the stack of the event's object
     public boolean isEventVisible(String type, String stack) {
         return switch (type) {
@@ -92,8 +96,8 @@ public record Visibility(User user, User.Rights rights, View view) {
         };
     }
 
-    /// Returns what the user may see of a decision. All users see nodes and addresses; only a stack's deployers
-    /// see the errors of its tasks.
+    /// Returns the part of a leader's decision that the user may see; empty if hidden. All users see decisions
+    /// about nodes and addresses; only a stack's deployers see task errors.
     public Optional<DecisionEntry> restrict(DecisionEntry entry) {
         String stack = entry.summary().subject().stack();
         if (rights.canDeploy(stack)) {
@@ -107,9 +111,9 @@ public record Visibility(User user, User.Rights rights, View view) {
         return !id.isEmpty() && view.find(kind, id).filter(this::isVisible).isPresent();
     }
 
-    /// Trims a successful answer, or one element of a list, in place.
+    /// Removes hidden elements and fields from a successful response, or from a list element, in place.
     ///
-    /// @return whether the user may have it then
+    /// @return whether the user may receive the result
     public boolean filterResponse(Operation operation, JsonNode response) {
         if (response instanceof ArrayNode list) {
             list.removeIf(element -> !filterResponse(operation, element));
@@ -179,6 +183,8 @@ public record Visibility(User user, User.Rights rights, View view) {
         return true;
     }
 
+    /// Returns whether a response describes a pruned secret or config in the history of a stack that the user
+    /// deploys.
     private boolean isOwnPrunedFile(JsonNode json) {
         var history = new StackHistory(
                 json.path("Spec").path("Labels").path(Deployment.STACK).asString(""), view);
@@ -187,7 +193,8 @@ public record Visibility(User user, User.Rights rights, View view) {
                         .isPresent();
     }
 
-    /// Anybody can write labels, so the task must name the container too.
+    /// Returns whether a container belongs to a task of a stack that the user deploys. Labels can be forged, so
+    /// the task's status must also name the container.
     private boolean isOwnContainer(JsonNode json) {
         return Optional.of(json.path("Labels").path("com.docker.swarm.task.id").asString(""))
                 .filter(id -> !id.isEmpty())
@@ -198,7 +205,8 @@ public record Visibility(User user, User.Rights rights, View view) {
                 .isPresent();
     }
 
-    /// A problem of a node or of the swarm stays in the list, because without it all would look well.
+    /// Redacts a problem in place, and returns whether the user may see the problem. A node's or the swarm's
+    /// problem stays listed without details, because the swarm would otherwise look healthy.
     private boolean filterProblem(ObjectNode problem) {
         JsonNode object = problem.path("Object");
         String type = object.path("Type").asString("");
@@ -220,7 +228,8 @@ public record Visibility(User user, User.Rights rights, View view) {
         return !problem.path("Severity").asString("").equals("note");
     }
 
-    /// Viewers get no environment, commands, options or values of labels, wherever these stand.
+    /// Removes environment variables, commands, options and label values from a JSON tree, recursively and in
+    /// place, for users who may only view.
     private static void redactValues(JsonNode node) {
         if (node.path("ContainerSpec") instanceof ObjectNode container) {
             container.retain("Image", "Labels", "TTY", "Mounts", "Secrets", "Configs", "StopGracePeriod");

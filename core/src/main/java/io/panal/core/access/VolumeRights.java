@@ -22,9 +22,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/// Authorizes a deployer for all that an action on a volume reaches. Each method returns why it is refused.
+/// Authorizes a deployer for all volumes, services and tasks that an action on a volume affects. Each check
+/// returns the reason for a denial, or empty.
 public record VolumeRights(Deployer deployer) {
-    /// Authorizes a request. The refusal names nothing that the user may not see.
+    /// Returns a denial if an action on a volume affects objects that the deployer may not change. The message
+    /// names no hidden object.
     public Optional<String> refusal(Volume volume, AffectedVolumes reach) {
         View view = deployer.view();
         // A task may still mount a volume that its service's new spec lacks.
@@ -44,7 +46,7 @@ public record VolumeRights(Deployer deployer) {
                 .or(() -> refusalOfDerivedNames(List.of(volume.name()), Stacks.of(volume, view)));
     }
 
-    /// Authorizes the start of the services that check a backup.
+    /// Returns a denial if a backup verification would start a service that the deployer may not use.
     public Optional<String> refusalToStart(List<Service> services) {
         return services.stream()
                 .filter(service -> !TrialRights.isOpenToDeployers(service)
@@ -53,7 +55,8 @@ public record VolumeRights(Deployer deployer) {
                 .map(service -> deployer.adminOnlyMessage("a check that also starts " + describe(service)));
     }
 
-    /// Authorizes a spec, whose labels and placement count for all volumes that are tied to its own.
+    /// Returns a denial if a spec change affects other users' volumes or services. A spec's labels and placement
+    /// apply to all volumes that move together with the spec's volumes.
     Optional<String> refusal(Id<Service> id, ServiceSpec spec) {
         View view = deployer.view();
         List<String> mounted = spec.mounts().stream()
@@ -99,6 +102,7 @@ public record VolumeRights(Deployer deployer) {
                         .orElse(TaskSpec.Resources.NONE));
     }
 
+    /// Describes the first affected volume or service that the deployer may not change, if any.
     private Optional<String> findForeign(AffectedVolumes reach, List<Service> services) {
         if (!reach.volumes(deployer.view()).stream().allMatch(deployer::owns)) {
             return Optional.of("a volume outside this user's stacks");
@@ -116,7 +120,8 @@ public record VolumeRights(Deployer deployer) {
                 : "a service outside this user's stacks";
     }
 
-    /// Refuses the names of copies, and those that an administrator's template gives to other slots and nodes.
+    /// Returns a denial if a volume name is reserved for a copy, or matches an administrator's template for other
+    /// slots or nodes.
     private Optional<String> refusalOfDerivedNames(List<String> names, String stack) {
         for (Service service : deployer.view().servicesOfStack(stack)) {
             List<String> templates = service.spec().mounts().stream()
@@ -138,7 +143,8 @@ public record VolumeRights(Deployer deployer) {
         return names.stream().flatMap(name -> refusalOfCopy(name).stream()).findFirst();
     }
 
-    /// Refuses the name of a copy that a node sets aside, whether or not the copy exists yet.
+    /// Returns a denial if a volume is named like the copy that a move or restore leaves on a node, whether or not
+    /// the copy exists yet.
     Optional<String> refusalOfCopy(String name) {
         return DerivedNames.isCopy(name)
                 ? Optional.of(deployer.adminOnlyMessage(

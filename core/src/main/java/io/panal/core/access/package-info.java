@@ -1,6 +1,7 @@
-/// Decides what a user may ask, see and deploy.
+/// Authorizes users: decides which requests a user may send, which objects are visible, and which specs may be
+/// deployed.
 ///
-/// **Invariant:** what no list here allows is refused: a route, a field of a spec, and a label of Panal.
+/// **Invariant:** every route, spec field and Panal label is denied unless an allowlist here contains it.
 @NullMarked
 package io.panal.core.access;
 

@@ -19,13 +19,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// A node's agent: compares the tasks that the leader wants with those on the host, and asks for the next step of
-/// each task.
+/// Reconciles a node's tasks: compares the leader's orders (the desired state) with the tasks on the host, and
+/// emits the next action for each task.
 ///
-/// Until the first orders arrive, it changes nothing, so containers survive a restart of the daemon. Afterwards it
-/// stops and removes tasks that the orders do not contain.
+/// The agent changes nothing until the first orders arrive, so containers survive a restart of the daemon.
+/// Afterwards the agent stops and removes tasks that the orders do not contain.
 public final class Agent implements Actor<AgentEvent, AgentEffect> {
-    /// The exit code after SIGKILL.
+    /// The exit code of a process that was killed by SIGKILL (128 + 9).
     private static final int SIGKILL_EXIT_CODE = 137;
 
     private final TreeMap<Id<Task>, LocalTask> tasks = new TreeMap<>();
@@ -33,7 +33,7 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
     private final PendingReports pendingReports = new PendingReports();
     private final LocalPulls pulls = new LocalPulls();
     private final List<AgentEffect> effects = new ArrayList<>();
-    /// Tasks that are ready to start when others have stopped.
+    /// The prepared tasks that cannot start until other tasks with the same volumes have stopped.
     private final TreeSet<Id<Task>> awaitingVolumes = new TreeSet<>();
 
     private String session = "";
@@ -118,6 +118,8 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
         return tasks.getOrDefault(id, LocalTask.UNKNOWN);
     }
 
+    /// Registers the tasks that were found on the host at startup, and derives the final status of tasks that have
+    /// exited.
     private void adopt(List<AgentEvent.FoundTask> found, Instant now) {
         for (AgentEvent.FoundTask foundTask : found) {
             LocalTask task = LocalTask.fromFoundTask(foundTask);
@@ -140,6 +142,7 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
         tasks.forEach((id, task) -> task.status().ifPresent(status -> pendingReports.add(id, status)));
     }
 
+    /// Applies the leader's orders to all tasks, unless the session or generation is stale.
     private void applyOrders(String ordersSession, Assignments orders, Instant now) {
         if (!ordersSession.equals(session) || orders.generation() <= generation) {
             return;
@@ -175,6 +178,7 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
         }
     }
 
+    /// Ends the session, and starts to stop and remove all tasks.
     private void onDismissed(Instant now) {
         session = "";
         hasOrders = true;
@@ -185,7 +189,8 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
         network = NetworkOrders.NONE;
     }
 
-    /// A container may end before the event about its start arrives. Such a late event is ignored.
+    /// Applies a task's transition only if the task is still in the expected phase. A container may exit before
+    /// its start event arrives; such a late event is ignored.
     private void updateIfInPhase(Id<Task> id, LocalTask.Phase expectedPhase, LocalTask next, Instant now) {
         if (localTask(id).phase() == expectedPhase) {
             update(id, next, now);
@@ -218,6 +223,7 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
         }
     }
 
+    /// Returns the task with the final status for its container's exit: shutdown, failed or complete.
     private static LocalTask withExitStatus(LocalTask task, int exitCode, boolean outOfMemory, Instant now) {
         boolean wasStopRequested = task.phase() == LocalTask.Phase.STOPPING;
         LocalTask endedTask = task.withPhase(LocalTask.Phase.ENDED, task.containerId(), 0);
@@ -240,7 +246,8 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
                 : endedTask.withStatus(now, TaskState.FAILED, "started", exit, exitCode);
     }
 
-    /// Empty if its spec wants it to be killed at once.
+    /// Returns the error message for a task that was killed after the stop grace period; empty if the spec
+    /// requests an immediate kill.
     private static String gracePeriodError(LocalTask stopped) {
         return stopped.order()
                 .map(TaskRequests::container)
@@ -250,7 +257,8 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
                 .orElse("");
     }
 
-    /// The check's output comes before Docker's words, because tables show only the beginning of an error.
+    /// Builds the error message for an unhealthy task. The health check's output precedes Docker's message,
+    /// because tables show only the beginning of an error.
     private static String unhealthyError(String output, int exitCode) {
         String exit = exitCode == 0 ? "" : "task: non-zero exit (%d): ".formatted(exitCode);
         String docker = exit + "dockerexec: unhealthy container";
@@ -283,7 +291,7 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
         }
     }
 
-    /// Stores a task's new state and asks for its next step.
+    /// Stores a task's new state, emits the next action, and queues a status report if the status changed.
     private void update(Id<Task> id, LocalTask changed, Instant now) {
         Optional<TaskStatus> before = localTask(id).status();
         if (hasOrders && changed.phase() == LocalTask.Phase.STARTING && !isDesired(changed)) {

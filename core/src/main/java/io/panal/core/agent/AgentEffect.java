@@ -5,48 +5,52 @@ import io.panal.core.model.Task;
 import java.time.Duration;
 import java.util.List;
 
-/// Work that an agent asks its host to do. For each task there is only one piece of work at a time; events
-/// report its result.
+/// An action that the agent requests from the host. Each task has only a single action in progress at a time; an
+/// [AgentEvent] reports the result.
 public sealed interface AgentEffect {
-    /// Configure the kernel's networks, before preparing any container that is ordered later. Answered by
-    /// `Connected`.
+    /// Configures the kernel's networks, before any container that is ordered later is prepared. The host responds
+    /// with `Connected`.
     ///
-    /// @param generation the generation of the orders, within their session
+    /// @param generation the generation of the orders within the session
     record Connect(String session, long generation, NetworkOrders network) implements AgentEffect {}
 
-    /// Tell the leader that the kernel matches the orders of this generation.
+    /// Notifies the leader that the kernel's network state matches the orders of this generation.
     record Acknowledge(String session, long generation) implements AgentEffect {}
 
-    /// Pull the image, attach the networks and create the container. Answered by `Prepared` or `Failed`.
+    /// Pulls a task's image, attaches the networks and creates the container. The host responds with `Prepared` or
+    /// `Failed`.
     record Prepare(Assignment assignment) implements AgentEffect {}
 
-    /// Pull the images of a task's successor, beside any other work on the task. Answered by `Pulled`.
+    /// Pre-pulls the images for a task's replacement, concurrently with any other action on the task. The host
+    /// responds with `Pulled`.
     record Pull(Id<Task> task, Assignment.Pull request) implements AgentEffect {}
 
-    /// Start the container. Answered by `Started`, `Warming` or `Failed`.
+    /// Starts a task's container. The host responds with `Started`, `Warming` or `Failed`.
     record Start(Id<Task> task, String containerId) implements AgentEffect {}
 
-    /// The task is no longer wanted while it starts: end what its start waits for. The start is answered as before.
+    /// Cancels the waits of a start in progress, because the task is no longer desired. The host still reports the
+    /// start's result.
     record Abandon(Id<Task> task, String containerId) implements AgentEffect {}
 
-    /// Answered by `Exited`.
+    /// Stops a task's container. The host responds with `Exited`.
     ///
-    /// @param signal empty for the image's stop signal
-    /// @param grace time before SIGKILL
-    /// @param isSurplus whether no task takes its place, so that nobody waits while it finishes its requests
+    /// @param signal the stop signal; empty for the image's signal
+    /// @param grace the time before SIGKILL
+    /// @param isSurplus whether the task has no replacement, so that draining its requests delays nothing
     record Stop(Id<Task> task, String containerId, String signal, Duration grace, boolean isSurplus)
             implements AgentEffect {
+        /// Creates a stop for a task that is not marked as surplus, so a replacement may be waiting.
         public Stop(Id<Task> task, String containerId, String signal, Duration grace) {
             this(task, containerId, signal, grace, false);
         }
     }
 
-    /// Remove the container and everything else of the task. Answered by `Removed`.
+    /// Removes a task's container and all other resources of the task. The host responds with `Removed`.
     ///
-    /// @param containerId empty if no container was created
+    /// @param containerId the container's ID; empty if no container was created
     record Remove(Id<Task> task, String containerId) implements AgentEffect {}
 
-    /// Send reports to the leader.
+    /// Sends task status reports to the leader.
     record SendReports(String session, List<Report> reports) implements AgentEffect {
         public SendReports {
             reports = List.copyOf(reports);

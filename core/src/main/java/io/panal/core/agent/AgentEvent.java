@@ -7,115 +7,125 @@ import io.panal.core.model.TaskStatus;
 import java.time.Duration;
 import java.util.List;
 
-/// An event for an agent: orders from the leader, and results of the work on its host.
+/// An input of the agent: orders from the leader, or the result of an action on the host.
 public sealed interface AgentEvent {
-    /// The containers on this host when the daemon starts, in any state.
+    /// Lists the task containers, in any state, that exist on this host when the daemon starts.
     record Found(List<FoundTask> tasks) implements AgentEvent {
         public Found {
             tasks = List.copyOf(tasks);
         }
     }
 
-    /// @param session the session of these orders; the agent ignores orders of earlier sessions
+    /// Delivers new orders (this node's desired state) from the leader.
+    ///
+    /// @param session the session of the orders; the agent ignores orders of earlier sessions
     record Ordered(String session, Assignments assignments) implements AgentEvent {}
 
-    /// The node has connected to a leader, which needs reports about all tasks again.
+    /// Signals that the node has connected to a leader, which needs the status of all tasks again.
     record SessionOpened(String session) implements AgentEvent {}
 
-    /// The kernel matches the orders of this generation.
+    /// Signals that the kernel's network state matches the orders of this generation.
     record Connected(String session, long generation) implements AgentEvent {}
 
-    /// The image, the networks and the container are ready.
+    /// Signals that a task's image, networks and container are ready for the start.
     ///
-    /// @param ports the ports of this node that lead only to this task, with their numbers
-    /// @param imageDigest the digest of the image that a tag has meant; empty if the task's spec has a digest
-    /// @param hasLocalData whether it writes to a volume that binds a directory on a disk of this node
+    /// @param ports the task's host-mode ports, with the allocated numbers
+    /// @param imageDigest the digest to which the image's tag resolved; empty if the task's spec has a digest
+    /// @param hasLocalData whether the task writes to a volume that binds a directory on a local disk
     record Prepared(Id<Task> task, String containerId, List<PortConfig> ports, String imageDigest, boolean hasLocalData)
             implements AgentEvent {
         public Prepared {
             ports = List.copyOf(ports);
         }
 
+        /// Creates the event for a task without a resolved image digest or local data.
         public Prepared(Id<Task> task, String containerId, List<PortConfig> ports) {
             this(task, containerId, ports, "", false);
         }
     }
 
+    /// Signals that a task's container is running and ready for clients.
     record Started(Id<Task> task, long pid) implements AgentEvent {}
 
-    /// The container's process is running, but not ready for clients yet. Replaces `Started`.
+    /// Signals that a container's process is running, but not yet ready for clients. Sent instead of `Started`.
     record Warming(Id<Task> task, long pid) implements AgentEvent {}
 
-    /// The container's health check has succeeded, or it listens on the same ports as other tasks of its service.
+    /// Signals that a container is ready: the health check has passed, or the container listens on the same ports
+    /// as the service's other tasks.
     record Healthy(Id<Task> task) implements AgentEvent {}
 
-    /// The health check of a container that is not ready yet has failed, and may still succeed.
+    /// Signals a failed health check of a container that is still starting, and may yet become healthy.
     ///
-    /// @param output the output of that check, as one line
+    /// @param output the check's output, as a single line
     record CheckFailed(Id<Task> task, String output) implements AgentEvent {}
 
-    /// The container's health check has failed as many times in a row as its retries allow.
+    /// Signals that a container's health check has exhausted the allowed consecutive retries.
     ///
-    /// @param output the output of the last check, as one line; empty if it is not known
+    /// @param output the output of the last check, as a single line; empty if unknown
     record Unhealthy(Id<Task> task, String output) implements AgentEvent {}
 
-    /// The work on a task has failed.
+    /// Signals that preparing or starting a task has failed.
     ///
-    /// @param reason the reason in Docker's words: `No such image: x`
+    /// @param reason the error message in Docker's wording, such as `No such image: x`
     record Failed(Id<Task> task, TaskStatus.Reason kind, String reason) implements AgentEvent {
+        /// Creates a failure event of the unspecific kind `OTHER`.
         public Failed(Id<Task> task, String reason) {
             this(task, TaskStatus.Reason.OTHER, reason);
         }
     }
 
-    /// The pull for a task's successor has ended.
+    /// Signals that the image pre-pull for a task's replacement has succeeded or failed.
     record Pulled(Id<Task> task, TaskStatus.Pull result) implements AgentEvent {}
 
-    /// The container has ended, by itself or after a stop. Its addresses are free again.
+    /// Signals that a container has exited, spontaneously or after a stop. The task's addresses are free again.
     record Exited(Id<Task> task, int exitCode, boolean outOfMemory) implements AgentEvent {
+        /// Creates the event for an exit without an OOM kill.
         public Exited(Id<Task> task, int exitCode) {
             this(task, exitCode, false);
         }
     }
 
-    /// Its fence has ended the task, or has not let it start. Replaces `Exited` or `Failed`.
+    /// Signals that a fenced task was killed, or was not allowed to start, for lack of a valid lease. Sent instead
+    /// of `Exited` or `Failed`.
     record Lapsed(Id<Task> task) implements AgentEvent {}
 
-    /// Nothing of the task is left on the host.
+    /// Signals that all of a task's resources have been removed from the host.
     record Removed(Id<Task> task) implements AgentEvent {}
 
-    /// This node has left its swarm, so all tasks must stop.
+    /// Signals that this node has left the swarm, so all tasks must stop.
     record Dismissed() implements AgentEvent {}
 
-    /// Somebody set the host's clock.
+    /// Signals that the host's wall clock was set.
     ///
-    /// @param by new minus old reading; negative if the clock was set back
+    /// @param by the new reading minus the old reading; negative if the clock was set back
     record ClockJumped(Duration by) implements AgentEvent {}
 
-    /// The time that the agent asked for has come.
+    /// Signals that the wake-up time from [Agent#wakeAt] has been reached.
     record Woken() implements AgentEvent {}
 
-    /// @param pid 0 if it is not running
-    /// @param exitCode 0 if it has not ended
-    /// @param ports the task's ports, as in [Prepared]
+    /// A task's container that already exists when the daemon starts.
+    ///
+    /// @param pid the main process's PID; 0 if not running
+    /// @param exitCode the exit code; 0 if the container has not exited
+    /// @param ports the task's host-mode ports, as in [Prepared]
     record FoundTask(
             Id<Task> task, String containerId, Condition condition, long pid, int exitCode, List<PortConfig> ports) {
         public FoundTask {
             ports = List.copyOf(ports);
         }
 
-        /// The container's state in containerd.
+        /// The state in which a container was found in containerd.
         public enum Condition {
             CREATED,
             WARMING,
             RUNNING,
             UNHEALTHY,
             EXITED,
-            /// It has ended after the kernel killed one of its processes.
+            /// The container exited after the kernel OOM-killed a process in the container.
             OUT_OF_MEMORY,
-            /// A shutdown or a loss of power has ended it, so its exit code says nothing about its work.
+            /// The container was ended by a host shutdown or power loss, so the exit code is meaningless.
             ENDED_WITH_HOST,
-            /// Its fence has ended it.
+            /// The container was killed by its fence, because the lease expired.
             LAPSED
         }
     }

@@ -20,21 +20,21 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
-/// A task for a node.
+/// A task as the leader assigns it to a node, with everything needed to run the container.
 ///
-/// @param desired READY prepares the task, RUNNING runs it, SHUTDOWN stops it, REMOVE stops it and removes its
-///     container
+/// @param desired the desired state: READY prepares, RUNNING runs, SHUTDOWN stops, and REMOVE stops and removes
+///     the container
 /// @param slot the task's slot, as in [io.panal.core.model.Task.Origin]
 /// @param service the task's service, for names, labels and templates
-/// @param extensions settings beyond Docker's specification
+/// @param extensions the settings beyond Docker's specification
 /// @param onIngress whether the service publishes a port on every node
-/// @param onHost whether the container uses the node's own network instead of a network namespace
-/// @param files secrets and configs by id, base 64
-/// @param registryAuth base 64, as the client sent it; empty if none
+/// @param onHost whether the container uses the host's network instead of a network namespace
+/// @param files the contents of secrets and configs by ID, in Base64
+/// @param registryAuth the registry credentials in Base64, as sent by the client; empty if none
 /// @param managerDigest the image's digest, as in [io.panal.core.model.Revision]
-/// @param volumes the pinned volumes that it mounts; the same orders give them to the node
-/// @param pull the images that the node pulls for its successor
-/// @param fence the number of its fence; 0 if it needs no lease
+/// @param volumes the pinned volumes that the task mounts, which the same orders assign to the node
+/// @param pull the images to pre-pull for the task's replacement
+/// @param fence the number of the task's fence; 0 if the task needs no lease
 public record Assignment(
         Id<Task> task,
         int slot,
@@ -53,7 +53,9 @@ public record Assignment(
         Optional<Pull> pull,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) long fence) {
 
-    /// @param id differs for each update
+    /// A request to pre-pull the images of a task's replacement during a service update.
+    ///
+    /// @param id the request's ID, which differs for each update
     public record Pull(String id, List<TaskImage> images) {
         public Pull {
             images = List.copyOf(images);
@@ -66,7 +68,7 @@ public record Assignment(
         volumes = List.copyOf(volumes);
     }
 
-    /// A task without settings beyond Docker's specification.
+    /// Creates an assignment without any settings beyond Docker's specification.
     public Assignment(
             Id<Task> task,
             int slot,
@@ -98,17 +100,17 @@ public record Assignment(
                 0);
     }
 
-    /// The same task with these published ports of the node.
+    /// Returns a copy with the ports that are published on this node replaced.
     public Assignment withHostPorts(List<PortConfig> ports) {
         return with(extensions, ports, files);
     }
 
-    /// The same task with hooks whose images the node has pulled, under the names in its store.
+    /// Returns a copy with different lifecycle hooks, whose pulled images are named as in the node's store.
     public Assignment withHooks(ServiceExtensions.Hooks hooks) {
         return with(extensions.map(original -> new TaskExtensions(hooks, original.host())), hostPorts, files);
     }
 
-    /// The same task with other contents of its secrets and configs.
+    /// Returns a copy in which the content of each secret and config is transformed by a function.
     Assignment withFiles(UnaryOperator<String> change) {
         if (files.isEmpty()) {
             return this;
@@ -118,7 +120,7 @@ public record Assignment(
         return with(extensions, hostPorts, changed);
     }
 
-    /// Returns whether both tasks have the same settings from their service and their revision.
+    /// Returns whether both tasks have the same service and revision settings, and so can share a spec.
     boolean hasSameSpec(Assignment other) {
         return Objects.equals(spec, other.spec)
                 && Objects.equals(service, other.service)
@@ -147,6 +149,7 @@ public record Assignment(
                 fence);
     }
 
+    /// Returns a copy without the settings that [#withSpecOf] can restore from another task, to shrink a message.
     Assignment withoutSpec() {
         return new Assignment(
                 task,
@@ -188,12 +191,15 @@ public record Assignment(
                 fence);
     }
 
-    /// The task as its name and its placeholders see it.
+    /// Returns the identifiers for the task's name and template placeholders. A task without a slot uses the
+    /// node's ID instead.
     public TaskTemplate.Subject subject(Id<Node> node) {
         return new TaskTemplate.Subject(
                 service.id(), service.name(), task, slot <= 0 ? node.value() : Integer.toString(slot));
     }
 
+    /// Returns the expander for this task's template placeholders on a node, which is restricted for a deployer's
+    /// service.
     public TaskTemplate template(Id<Node> node, Node.Description description) {
         var template = new TaskTemplate(subject(node), service.labels(), node, description);
         return service.isConfined() ? template.withDeployerBudget() : template;
@@ -201,11 +207,14 @@ public record Assignment(
 
     /// A task's use of a pinned volume.
     ///
-    /// @param isWritable whether it is its service's only writer
+    /// @param isWritable whether the task is the service's only writer
     public record Claim(String name, boolean isWritable) {}
 
-    /// @param labels the service's labels, not its containers'
-    /// @param isConfined see [io.panal.core.model.Deployment.Author]
+    /// The ID, name and labels of a task's service.
+    ///
+    /// @param labels the labels of the service, not of the containers
+    /// @param isConfined whether the service is restricted as a deployer's service; see
+    ///     [io.panal.core.model.Deployment.Author]
     public record ServiceIdentity(
             Id<Service> id,
             String name,
@@ -215,13 +224,17 @@ public record Assignment(
             labels = Settings.withCachedSettings(labels, LabelPlace.SERVICE);
         }
 
+        /// Creates the identity of a service without the restrictions for deployers.
         public ServiceIdentity(Id<Service> id, String name, Map<String, String> labels) {
             this(id, name, labels, false);
         }
     }
 
-    /// Whether it may end together with a few other tasks: the swarm always replaces it, it writes to no volume,
-    /// and its service has another replica. That is the first, which a smaller count keeps.
+    /// Returns whether the task may share a containerd shim, and so risk being killed together with a few other
+    /// tasks.
+    ///
+    /// The task must always be restarted, write to no volume, and have another replica. That replica is slot 1,
+    /// which survives scaling down.
     public boolean mayShareShim() {
         TaskSpec.RestartPolicy restart = spec.restart();
         return slot > 1

@@ -7,20 +7,21 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/// All orders for a node. The leader always computes the complete set, but sends only the changes: [LastOrders].
+/// The orders for a node: its complete desired state. The leader always computes the complete set, but sends only
+/// the changes; see [LastOrders].
 ///
-/// @param generation increases with each set of a session; the agent ignores older sets
-/// @param tasks every task for the node, including those to stop, in the order of their ids; the agent removes
-///     containers of Panal's tasks that are not in this list
-/// @param volumes the orders for volumes, in the order of their keys
-/// @param network the wanted configuration of the node's kernel
-/// @param managers the managers' addresses, host:port
-/// @param heartbeat how often the node must send a heartbeat
-/// @param role the node's role from now on
-/// @param trust the root certificates that the node should trust, and the issuer of its own certificate
-/// @param membership the leader's orders always have it
-/// @param logs empty from a leader of 0.2.0
-/// @param checklist empty from a leader before 0.3.1
+/// @param generation a counter that increases with each set of a session; the agent ignores older sets
+/// @param tasks all tasks of the node, including tasks to stop, sorted by ID; the agent removes the containers of
+///     unlisted Panal tasks
+/// @param volumes the orders for volumes, sorted by key
+/// @param network the desired network configuration of the node's kernel
+/// @param managers the managers' addresses, as `host:port`
+/// @param heartbeat the interval between the node's heartbeats
+/// @param role the node's desired role
+/// @param trust the root certificates to trust, and the issuer for the node's certificate
+/// @param membership the membership orders; always present in orders from the leader
+/// @param logs the retention of removed tasks' logs; empty from a leader of 0.2.0
+/// @param checklist the host requirements to check; empty from a leader before 0.3.1
 public record Assignments(
         long generation,
         List<Assignment> tasks,
@@ -50,10 +51,12 @@ public record Assignments(
                 generation, tasks, volumes, network, managers, heartbeat, role, trust, membership, logs, next);
     }
 
-    /// @param roots PEM; empty for no change
-    /// @param issuer public key (DER, base 64) of the wanted issuer of the node's certificate
+    /// The CA certificates that a node must trust, and the CA that must issue the node's certificate.
+    ///
+    /// @param roots the root certificates in PEM; empty for no change
+    /// @param issuer the public key (DER, Base64) of the desired issuer
     public record Trust(String roots, String issuer) {
-        /// No change.
+        /// The value that leaves a node's trusted roots and issuer unchanged.
         public static final Trust UNCHANGED = new Trust("", "");
     }
 }

@@ -7,17 +7,19 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// The difference between two lists. Both are sorted by key, and no key occurs twice.
+/// The difference between two lists that are sorted by unique keys.
 ///
-/// @param put new or changed elements, in the order of their keys
-/// @param gone keys of removed elements, in order
+/// @param put the new or changed elements, sorted by key
+/// @param gone the keys of the removed elements, sorted
 public record Difference<T, K extends Comparable<K>>(List<T> put, List<K> gone) {
     public Difference {
         put = List.copyOf(put);
         gone = List.copyOf(gone);
     }
 
-    /// @param changes the new element for each key; empty removes it
+    /// Builds a difference from a map of changes.
+    ///
+    /// @param changes the new element for each key; an empty value removes the key
     public static <T, K extends Comparable<K>> Difference<T, K> of(NavigableMap<K, Optional<T>> changes) {
         List<T> put = new ArrayList<>();
         List<K> gone = new ArrayList<>();
@@ -65,9 +67,9 @@ public record Difference<T, K extends Comparable<K>>(List<T> put, List<K> gone) 
         return put.isEmpty() && gone.isEmpty();
     }
 
-    /// Applies the difference to the first list and returns the second one. Copies unchanged ranges as a whole.
+    /// Applies this difference to a sorted list, and returns the new list. Unchanged ranges are copied in bulk.
     ///
-    /// @param previous may already lack removed elements, or contain new ones
+    /// @param previous the old list, which may already lack removed elements or contain new elements
     public List<T> applyTo(List<T> previous, Function<T, K> key) {
         List<T> merged = new ArrayList<>(previous.size() + put.size());
         int copied = 0;
@@ -90,7 +92,7 @@ public record Difference<T, K extends Comparable<K>>(List<T> put, List<K> gone) 
         return merged;
     }
 
-    /// The index of the first element whose key is at least `sought`.
+    /// Returns the index of the first element at or after `from` whose key is at least `sought`, by binary search.
     static <T, K extends Comparable<K>> int lowerBound(K sought, List<T> list, int from, Function<T, K> key) {
         int low = from;
         int high = list.size();

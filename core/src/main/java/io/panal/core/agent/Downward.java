@@ -13,58 +13,64 @@ import java.util.Map;
 /// A message from the leader to a node.
 @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
 public sealed interface Downward {
-    /// The session is open. The node must report all its tasks again.
+    /// Confirms that the node's session is open. The node must report all tasks again.
     record Welcome(String session) implements Downward {}
 
-    /// The first orders of a session.
+    /// The first, complete orders (desired state) of a session.
     ///
-    /// @param files see [LastOrders]
-    /// @param sharedSpecs for each task that comes without its spec, the id of the task that has it
+    /// @param files the distinct contents of secrets and configs, to which tasks refer by index; see [LastOrders]
+    /// @param sharedSpecs a map from the ID of each task sent without a spec to the ID of the task that carries
+    ///     the spec
     record Orders(String session, Assignments assignments, List<String> files, Map<String, String> sharedSpecs)
             implements Downward {}
 
-    /// Changes to the previous orders of the session.
+    /// An incremental update to the session's previous orders.
     ///
-    /// @param files see [LastOrders]
-    /// @param sharedSpecs for each task that comes without its spec, the id of the task that has it
+    /// @param files the distinct contents of secrets and configs, to which tasks refer by index; see [LastOrders]
+    /// @param sharedSpecs a map from the ID of each task sent without a spec to the ID of the task that carries
+    ///     the spec
     record Changes(String session, OrderChanges changes, List<String> files, Map<String, String> sharedSpecs)
             implements Downward {}
 
-    /// The answer to [Upward.Hosts].
+    /// The response to [Upward.Hosts], a node's request about the overlay attachment of a standalone container.
     ///
     /// @param status an HTTP status; 200 for success
     /// @param why the error message for the user
     record Hosted(Id<Guest> guest, int status, String why) implements Downward {}
 
-    /// A message about images that nodes fetch from each other.
+    /// A message that coordinates the peer-to-peer distribution of images between nodes.
     record OfImages(LeaderImageMessage word) implements Downward {}
 
-    /// The response to [Upward.OfLeases].
+    /// The response to [Upward.OfLeases], which renews or releases the leases of fenced tasks.
     record OfLeases(LeaseGrant grant) implements Downward {}
 
-    /// The log contains the node's [Upward.Parting] or [Upward.Farewell].
+    /// Confirms that the node's notice of departure ([Upward.Parting] or [Upward.Farewell]) is committed to the
+    /// Raft log.
     record Released() implements Downward {}
 
-    /// Comes instead of [Welcome], because another host has this node's identity.
+    /// Rejects a session, instead of [Welcome], because another host is using this node's identity.
     ///
-    /// @param address the address of that host
-    /// @param isAlive whether it has been heard since this host first asked; if not, this host asks again
+    /// @param address the address of the other host
+    /// @param isAlive whether the other host has sent a message since this host's first attempt; if not, this host
+    ///     retries
     record Taken(String address, boolean isAlive) implements Downward {}
 
-    /// What a node cannot find out by itself about its place in the swarm. It follows a heartbeat with a clock,
-    /// if it has changed.
+    /// The diagnostic facts that a node cannot determine alone: clock skew, observed source address, and peers to
+    /// probe. Sent, if changed, after a heartbeat that carries a clock reading.
     ///
-    /// @param clockAhead how far the node's clock is ahead of the leader's; zero if the difference is small
-    /// @param source the address from which its session comes, if that is none of its own; else empty
-    /// @param peers the nodes to which it tries the data path
+    /// @param clockAhead the lead of the node's clock over the leader's; zero if the skew is small
+    /// @param source the session's source address if that is not an address of the node; otherwise empty
+    /// @param peers the nodes to which the node probes the data path
     record Surroundings(Duration clockAhead, String source, int dataPathPort, Peer self, List<Peer> peers)
             implements Downward {
         public static final Surroundings NONE =
                 new Surroundings(Duration.ZERO, "", 0, new Peer(new Id<>("none"), "", "", 0, ""), List.of());
 
-        /// @param address the address of the data path
-        /// @param port the port for images and volumes, TCP
-        /// @param tunnelled its address in the ingress network; empty if it has none
+        /// The addresses of a node, for connectivity probes.
+        ///
+        /// @param address the data path address
+        /// @param port the TCP port for image and volume transfers
+        /// @param tunnelled the node's address in the ingress network; empty if none
         public record Peer(Id<Node> id, String hostname, String address, int port, String tunnelled) {}
     }
 }

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// What the leader asks a node to check on its host, for the services that might come to it.
+/// The host requirements that the leader asks a node to check, for services that might be scheduled there.
 ///
 /// @param toConfirm the requirements of services with pinned volumes; the node reports each result
-/// @param others the node reports these only if they are missing, because each report is a write to the log
+/// @param others the requirements that are reported only if unmet, because each report is a write to the Raft log
 public record HostChecklist(List<HostRequirement> toConfirm, List<HostRequirement> others) {
     public static final HostChecklist NONE = new HostChecklist(List.of(), List.of());
 
@@ -18,13 +18,14 @@ public record HostChecklist(List<HostRequirement> toConfirm, List<HostRequiremen
         others = List.copyOf(others);
     }
 
+    /// Returns all requirements to check, starting with `toConfirm`.
     public List<HostRequirement> all() {
         return Stream.concat(toConfirm.stream(), others.stream()).toList();
     }
 
-    /// Builds the node's report.
+    /// Builds the node's report of unmet and confirmed requirements.
     ///
-    /// @param isMet the result of each check that has ended
+    /// @param isMet the result of each completed check
     public HostCheckResults report(Map<HostRequirement, Boolean> isMet) {
         return new HostCheckResults(
                 all().stream()

@@ -7,27 +7,30 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/// Remembers the last orders of a session, at the leader or at the node, so that only the first orders are sent
-/// completely, and afterwards only changes. Not thread-safe.
+/// Delta-encodes a session's orders at the leader, and decodes the orders at the node: only the first orders are
+/// sent in full. Not thread-safe.
 ///
-/// A message lists the content of each secret and config once, and its tasks have the position in that list. Otherwise
-/// fifty tasks with a config of 1 MB would exceed the size of a message.
+/// A message lists the content of each secret and config once, and tasks refer to the content by index. Otherwise
+/// fifty tasks with a config of 1 MB would exceed the message size limit.
 public final class LastOrders {
     private Optional<Assignments> last = Optional.empty();
 
     private final boolean sharesSpecs;
 
-    /// For a node, and for the leader's session with a node of this release.
+    /// Creates a node's decoder, or the leader's encoder for a node of the current release.
     public LastOrders() {
         this(Release.CURRENT);
     }
 
-    /// @param nodeRelease the release of the node; one before 0.3.1 needs the spec with each task
+    /// Creates the leader's encoder for a node of a given release.
+    ///
+    /// @param nodeRelease the node's release; a node before 0.3.1 needs the spec with each task
     public LastOrders(String nodeRelease) {
         sharesSpecs = !Release.isOlder(nodeRelease, "0.3.1");
     }
 
-    /// At the leader: the message that gives the node these orders.
+    /// Returns the message that sends orders to the node: in full the first time, and afterwards as changes.
+    /// Called at the leader.
     public Downward encode(String session, Assignments next) {
         Optional<Assignments> previous = last;
         last = Optional.of(next);
@@ -46,7 +49,8 @@ public final class LastOrders {
         return new Downward.Orders(session, whole, List.copyOf(numbers.keySet()), references);
     }
 
-    /// At the node: the orders in a message.
+    /// Expands a message with complete orders, and keeps the result as the base for later changes. Called at the
+    /// node.
     public Assignments decode(Downward.Orders orders) {
         Assignments whole =
                 orders.assignments().mapTasks(taskExpander(new SharedSpecs(), orders.sharedSpecs(), orders.files()));
@@ -54,9 +58,10 @@ public final class LastOrders {
         return whole;
     }
 
-    /// At the node: the orders after a message with changes.
+    /// Applies a message with changes to the previous orders, and returns the complete new orders. Called at the
+    /// node.
     ///
-    /// @throws IllegalStateException if the changes do not follow the orders that this node has
+    /// @throws IllegalStateException if the changes are not based on this node's current generation
     public Assignments decode(Downward.Changes message) {
         List<String> files = internFiles(message.files());
         var specs = new SharedSpecs();
@@ -72,12 +77,14 @@ public final class LastOrders {
         return next;
     }
 
+    /// Returns a function that restores a received task's spec and file contents from the message's references.
     private static UnaryOperator<Assignment> taskExpander(
             SharedSpecs specs, Map<String, String> references, List<String> files) {
         return task -> specs.restore(task, references).withFiles(number -> files.get(Integer.parseInt(number)));
     }
 
-    /// Prefers the copies that earlier tasks have, or tasks that arrive one by one would each keep their own.
+    /// Replaces secret and config contents with equal strings that earlier tasks already hold. Otherwise each
+    /// separately received task would keep a copy in memory.
     private List<String> internFiles(List<String> files) {
         if (files.isEmpty()) {
             return files;

@@ -8,15 +8,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// The load of services that scale, as one node sees it. It replaces the node's former report, and omits a service
-/// that has no load and has had no request since then.
+/// A node's measurement of the load on autoscaled services. Each report replaces the node's previous report, and
+/// omits services with no load and no request since then.
 ///
-/// @param requests the requests that are open or waiting at this node's proxy, by the service's id
-/// @param millicores by the service's id: what its tasks on this node use
-/// @param withAnonymousFiles ids of services whose task here has files in an anonymous volume
-/// @param connections by the service's id: the TCP connections of its tasks here, which confirm the requests that
-///     other nodes report. Empty from release 0.2.0
-/// @param traffic the requests of all routes; here, because a leader of 0.2.0 could not read a new message
+/// @param requests the requests that are open or queued at this node's proxy, by service ID
+/// @param millicores the CPU usage of the tasks on this node, by service ID
+/// @param withAnonymousFiles the IDs of services whose local task has files in an anonymous volume
+/// @param connections the TCP connections of local tasks by service ID, which corroborate the requests that other
+///     nodes report; empty from release 0.2.0
+/// @param traffic the request statistics of all routes; included here because a leader of 0.2.0 could not parse a
+///     new message type
 public record LoadReport(
         Map<String, Integer> requests,
         Map<String, Integer> millicores,
@@ -32,6 +33,7 @@ public record LoadReport(
         withAnonymousFiles = List.copyOf(withAnonymousFiles);
     }
 
+    /// Creates a report with only request counts and CPU usage.
     public LoadReport(Map<String, Integer> requests, Map<String, Integer> millicores) {
         this(requests, millicores, List.of(), Optional.empty(), Optional.empty());
     }
@@ -43,11 +45,13 @@ public record LoadReport(
         return Collections.unmodifiableMap(new TreeMap<>(loads));
     }
 
-    /// The most requests that the tasks of a service on this node can have open.
+    /// Returns the TCP connections of a service's tasks on this node, as an upper bound for open requests;
+    /// `Integer.MAX_VALUE` if the node reports no connections at all (release 0.2.0).
     public int connectionsOf(String service) {
         return connections.map(counts -> counts.getOrDefault(service, 0)).orElse(Integer.MAX_VALUE);
     }
 
+    /// Returns whether the report has no entry for any service. Route traffic is ignored.
     public boolean isIdle() {
         return requests.isEmpty()
                 && millicores.isEmpty()
@@ -55,7 +59,8 @@ public record LoadReport(
                 && connections.orElse(Map.of()).isEmpty();
     }
 
-    /// The time between a node's reports, so that the leader of a large swarm gets about 500 a second.
+    /// Returns the interval between a node's reports, from 1 to 5 seconds, so that the leader of a large swarm
+    /// receives about 500 reports per second.
     public static Duration period(int nodes) {
         return Duration.ofMillis(Math.clamp(2L * nodes, 1000, 5000));
     }

@@ -9,16 +9,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// The pulls that this node makes for the successors of its tasks. A failed one is repeated while it is ordered.
+/// Schedules this node's image pre-pulls for the replacements of its tasks. A failed pull is retried as long as
+/// the leader requests the pull.
 final class LocalPulls {
     private static final Duration RETRY_DELAY = Duration.ofSeconds(15);
 
     private final TreeMap<Id<Task>, Assignment.Pull> requests = new TreeMap<>();
     private final TreeMap<Id<Task>, Instant> startTimes = new TreeMap<>();
 
-    /// They outlast their requests, because the scheduler reads that of a task that has stopped.
+    /// The last pull result of each task. A result outlives the request, because the scheduler reads the result of
+    /// a stopped task.
     private final TreeMap<Id<Task>, TaskStatus.Pull> results = new TreeMap<>();
 
+    /// Schedules a new or changed pull request at once; an empty request cancels the task's pending pull.
     void updateRequest(Id<Task> task, Optional<Assignment.Pull> request, Instant now) {
         if (request.isEmpty()) {
             requests.remove(task);
@@ -28,7 +31,10 @@ final class LocalPulls {
         }
     }
 
-    /// @return whether the leader must be told
+    /// Records a pull's result, and schedules a retry after a failure. The result of an outdated request is
+    /// ignored.
+    ///
+    /// @return whether the result has changed and must be reported to the leader
     boolean onPullFinished(Id<Task> task, TaskStatus.Pull result, Instant now) {
         Assignment.Pull request = requests.get(task);
         if (request == null || !request.id().equals(result.id())) {
@@ -54,7 +60,7 @@ final class LocalPulls {
         return startTimes.values().stream().min(Instant::compareTo);
     }
 
-    /// The pulls to begin now.
+    /// Returns the pulls that are due to start, and removes those pulls from the schedule.
     List<AgentEffect.Pull> takeDue(Instant now) {
         List<AgentEffect.Pull> due = requests.entrySet().stream()
                 .filter(entry -> !startTimes.getOrDefault(entry.getKey(), Instant.MAX).isAfter(now))

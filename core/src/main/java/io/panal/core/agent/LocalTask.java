@@ -7,15 +7,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/// A task on this node: its orders, its progress and its last report.
+/// The agent's state of a task on this node: the assignment, the progress and the last status.
 ///
-/// @param order empty for a container that was found at the start and is not in any orders yet
-/// @param containerId empty before the container is created
-/// @param ports the ports of the node that lead only to this task, with their numbers; empty before the task is
-///     prepared
-/// @param facts the facts, as in [AgentEvent.Prepared]; empty for a container that was found at the start
-/// @param status the state for the leader; empty until there is something to report
-/// @param checkOutput the output of the health check that made it unhealthy; otherwise empty
+/// @param order the assignment; empty for a container that was found at startup and is not in any orders yet
+/// @param containerId the container's ID; empty before creation
+/// @param ports the task's host-mode ports with the allocated numbers; empty before the task is prepared
+/// @param facts the details from [AgentEvent.Prepared]; empty for a container that was found at startup
+/// @param status the status for the leader; empty until there is something to report
+/// @param checkOutput the output of the health check that made the task unhealthy; otherwise empty
 record LocalTask(
         Optional<Assignment> order,
         Phase phase,
@@ -26,7 +25,7 @@ record LocalTask(
         Optional<TaskStatus> status,
         String checkOutput) {
 
-    /// The task's progress on the host. The host is working on the task in the phases that [#isBusy] names.
+    /// The task's progress on the host. An action is in progress in the phases for which [#isBusy] is true.
     enum Phase {
         NOTHING,
         PREPARING,
@@ -35,19 +34,23 @@ record LocalTask(
         /// The container is running, but not ready for clients yet.
         WARMING,
         RUNNING,
-        /// The container is running, but its health check has failed. The agent will stop it next.
+        /// The container is running, but has failed the health check. The agent stops the container next.
         UNHEALTHY,
         STOPPING,
-        /// The container is being stopped because it is unhealthy.
+        /// The container is being stopped because of a failed health check.
         CONDEMNED,
         ENDED,
         REMOVING;
 
+        /// Returns whether the agent awaits the result of an action on the host, and so must not request
+        /// another.
         boolean isBusy() {
             return this == PREPARING || this == STARTING || this == STOPPING || this == CONDEMNED || this == REMOVING;
         }
     }
 
+    /// The details learned while preparing a task: the resolved image digest, and whether the task writes data to
+    /// a local disk.
     record PrepareResult(String imageDigest, boolean hasLocalData) {
         static final PrepareResult NONE = new PrepareResult("", false);
     }
@@ -102,7 +105,8 @@ record LocalTask(
         return withStatus(TaskStatus.of(now, state, message).withError(TaskStatus.Reason.OTHER, err), exitCode);
     }
 
-    /// A reported state never goes back, and never changes after the task's end.
+    /// Returns a copy with a new status for the leader. The task is returned unchanged if the state would not
+    /// advance, or is already terminal.
     LocalTask withStatus(TaskStatus newStatus, int exitCode) {
         TaskState state = newStatus.state();
         if (status.filter(last -> last.state().isTerminal() || last.state().compareTo(state) >= 0)
@@ -120,7 +124,8 @@ record LocalTask(
         return new LocalTask(order, phase, containerId, pid, ports, facts, Optional.of(reported), checkOutput);
     }
 
-    /// Reports the process of a task that is still starting: services that depend on its start wait for this.
+    /// Returns a copy whose STARTING status includes the PID. Services that depend on this task's start wait for
+    /// that report.
     LocalTask withProcessStatus(Instant now) {
         boolean isPidUnreported = status.filter(last -> last.state() == TaskState.STARTING && !last.hasProcess() && pid > 0)
                 .isPresent();
@@ -130,7 +135,8 @@ record LocalTask(
                 .withStatus(now, TaskState.STARTING, "starting", "", 0);
     }
 
-    /// A program that hangs uses its whole grace period, and must not count as ready meanwhile.
+    /// Returns a copy whose RUNNING status carries an "unhealthy" error. A hung program uses the whole stop grace
+    /// period, and must not count as ready meanwhile.
     LocalTask withUnhealthyStatus() {
         Optional<TaskStatus> reported = status.map(last -> last.state() == TaskState.RUNNING
                 ? last.withError(TaskStatus.Reason.OTHER, "unhealthy: it is being stopped")
@@ -138,7 +144,8 @@ record LocalTask(
         return new LocalTask(order, phase, containerId, pid, ports, facts, reported, checkOutput);
     }
 
-    /// Says why a task is still starting. It is no error, at which clients would give up, and keeps its time.
+    /// Returns a copy whose STARTING status has the failed health check's output as the message, and the same
+    /// timestamp. The output is not reported as an error, because clients would give up.
     LocalTask withFailedCheckStatus(String output) {
         // A report's message is short, and programs print their errors last.
         String brief = output.length() <= 230
@@ -150,7 +157,7 @@ record LocalTask(
                 .orElse(this);
     }
 
-    /// Whether its program runs, or is about to.
+    /// Returns whether the task's process is running or about to start.
     boolean hasProcess() {
         return switch (phase) {
             case STARTING, WARMING, RUNNING, UNHEALTHY, STOPPING, CONDEMNED -> true;

@@ -16,31 +16,35 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/// How long and how much each node keeps of the logs of removed tasks.
+/// The maximum age and total size of the logs that each node keeps for removed tasks.
 public record LogRetention(Duration age, long bytes) {
     public static final LogRetention DEFAULT = of(Map.of());
 
-    /// Each log needs inodes and memory, however short it is.
+    /// Limits the number of retained logs on a node, because even a short log needs inodes and memory.
     public static final int LOGS_MAX = 20_000;
 
-    /// What the order of deletion depends on.
+    /// The attributes of a removed task's log that determine the order of deletion.
     public interface Log {
+        /// Returns the name of the stack whose task wrote the log.
         String stack();
 
+        /// Returns the time at which the log's task was removed.
         Instant removedAt();
 
+        /// Returns the log's size in bytes.
         long bytes();
     }
 
-    /// @param labels the swarm's labels
+    /// Reads the retention limits from the swarm's labels, with defaults for missing labels.
     public static LogRetention of(Map<String, String> labels) {
         Settings settings = Settings.of(labels, LabelPlace.SWARM);
         return new LogRetention(settings.value(Label.LOG_KEEP), settings.value(Label.LOG_KEEP_SIZE));
     }
 
-    /// The logs to delete: all that are too old, and then the oldest of whichever stack has the most.
+    /// Returns the logs to delete: all expired logs, then repeatedly the oldest log of the stack with the largest
+    /// share, until the limits hold.
     ///
-    /// @param lackingBytes so much must go in any case, because the disk is full
+    /// @param lackingBytes the minimum number of bytes to free, because the disk is full
     public <T extends Log> List<T> selectForDeletion(Collection<T> logs, long lackingBytes, Instant now) {
         List<T> surplus = new ArrayList<>();
         Map<String, Deque<T>> stacks = new TreeMap<>();
@@ -66,7 +70,8 @@ public record LogRetention(Duration age, long bytes) {
         return surplus;
     }
 
-    /// A stack may also be noisy by the number of its logs.
+    /// Returns a log's contribution to its stack's share: the size, with a minimum so that many tiny logs count
+    /// too.
     private long weight(Log log) {
         return Math.max(log.bytes(), 1 + bytes / LOGS_MAX);
     }

@@ -1,6 +1,7 @@
 package io.panal.core.agent;
 
-/// Limits the aliases and host names of a deployer's service in one network, because a deployer may choose any.
+/// Restricts who resolves the DNS aliases and hostnames of a deployer's service in a network, because a deployer
+/// may choose any name.
 ///
 /// @param stack the stack whose tasks resolve these names
 /// @param ownsNetwork whether the network belongs to that stack

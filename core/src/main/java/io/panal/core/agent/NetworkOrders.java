@@ -13,14 +13,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// The wanted network configuration of a node's kernel, computed by the leader.
+/// The desired network configuration of a node's kernel, computed by the leader.
 ///
-/// @param nodeAddress the node's underlay address, from which it sends packets of overlays
-/// @param dataPathPort UDP
+/// @param nodeAddress the node's underlay address, the source of overlay packets
+/// @param dataPathPort the UDP port for VXLAN
 /// @param overlays the overlay networks in which the node takes part
-/// @param guests the leases of the node's containers that belong to no service
-/// @param known the same networks as its users see them, without keys
-/// @param nodes the addresses from which the swarm's nodes may send, in alphabetical order
+/// @param guests the address leases of the node's standalone containers
+/// @param known the same networks as users see them, without keys
+/// @param nodes the source addresses that the swarm's nodes may use, in alphabetical order
 /// @param addresses the moving addresses for which the node is a candidate
 public record NetworkOrders(
         String nodeAddress,
@@ -31,7 +31,7 @@ public record NetworkOrders(
         List<String> nodes,
         Https https,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<AddressOrder> addresses) {
-    /// Before a service's name, it gives the name of its tasks, ready or not.
+    /// The DNS prefix that, before a service's name, resolves to all tasks of the service, ready or not.
     public static final String ALL_TASKS = "all-tasks.";
 
     public static final NetworkOrders NONE = new NetworkOrders("", 4789, List.of(), List.of(), List.of(), List.of());
@@ -45,7 +45,7 @@ public record NetworkOrders(
         addresses = List.copyOf(addresses);
     }
 
-    /// Orders without certificates.
+    /// Creates network orders without HTTPS settings or moving addresses.
     public NetworkOrders(
             String nodeAddress,
             int dataPathPort,
@@ -56,13 +56,14 @@ public record NetworkOrders(
         this(nodeAddress, dataPathPort, overlays, guests, known, nodes, Https.NONE, List.of());
     }
 
-    /// What the node's proxy needs beside the routes, which are in the ingress network's services.
+    /// The certificates and settings for the node's HTTPS proxy. The routes are part of the ingress network's
+    /// services.
     ///
-    /// @param thumbprint see [io.panal.core.model.Issuer]; empty if there is none yet
-    /// @param certificates the certificates, in the order of their hosts
-    /// @param closed see [io.panal.core.route.Routes#blockedRoutes]
+    /// @param thumbprint the ACME account's thumbprint, see [io.panal.core.model.Issuer]; empty if none exists yet
+    /// @param certificates the certificates, sorted by host
+    /// @param closed the closed routes; see [io.panal.core.route.Routes#blockedRoutes]
     /// @param tokens the tokens of the open HTTP-01 challenges
-    /// @param settings see [HttpsSettings#proxySubset]
+    /// @param settings the proxy settings; see [HttpsSettings#proxySubset]
     public record Https(
             String thumbprint,
             List<ServedCertificate> certificates,
@@ -83,7 +84,9 @@ public record NetworkOrders(
         }
     }
 
-    /// @param pem the chain, then the key
+    /// A TLS certificate that the proxy serves for a hostname.
+    ///
+    /// @param pem the certificate chain, followed by the private key
     public record ServedCertificate(String host, String pem) {
         @Override
         public String toString() {
@@ -91,12 +94,14 @@ public record NetworkOrders(
         }
     }
 
-    /// @param mtu 0 to derive it from the underlay
-    /// @param nodeCidr the node's own address in the network, with prefix length; empty if it has none
-    /// @param sealing the keys of an encrypted network; the node must encrypt all of its packets with them
-    /// @param peers addresses on other nodes, in alphabetical order
-    /// @param services the services, in the order of their ids
-    /// @param named containers of all nodes that belong to no service, and tasks that start or stop
+    /// The desired state of an overlay network on a node.
+    ///
+    /// @param mtu the MTU; 0 to derive the MTU from the underlay
+    /// @param nodeCidr the node's address in the network, with prefix length; empty if none
+    /// @param sealing the keys of an encrypted network, with which the node must encrypt all packets
+    /// @param peers the addresses on other nodes, in alphabetical order
+    /// @param services the services, sorted by ID
+    /// @param named the DNS entries for standalone containers on all nodes, and for starting or stopping tasks
     public record Overlay(
             Id<Network> id,
             String name,
@@ -123,21 +128,26 @@ public record NetworkOrders(
         }
     }
 
+    /// An overlay address that is hosted on another node.
+    ///
     /// @param ip the address in the overlay
-    /// @param host the underlay address of its node
-    /// @param task the id of the task, if its successor may get the same address; otherwise empty. Nodes end their
-    ///     connections to the address when it changes. Releases before 0.3.1 ignore it
+    /// @param host the underlay address of the hosting node
+    /// @param task the task's ID if a replacement may get the same address; otherwise empty. Nodes close
+    ///     connections to the address when this ID changes. Ignored by releases before 0.3.1
     public record Peer(
             String ip,
             String host,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) String task) {
+        /// Creates a peer without a task ID, for an address that is not handed on to a replacement task.
         public Peer(String ip, String host) {
             this(ip, host, "");
         }
     }
 
-    /// @param names the first one is the name of the address
-    /// @param lacksIpv6 see [Backend]
+    /// The DNS names of an overlay address that is not a load balancer backend.
+    ///
+    /// @param names the names, starting with the primary name of the address
+    /// @param lacksIpv6 whether the container has no IPv6 address in an IPv6 network, as in [Backend]
     public record NamedAddress(
             String ip,
             List<String> names,
@@ -147,20 +157,22 @@ public record NetworkOrders(
             names = List.copyOf(names);
         }
 
+        /// Creates a DNS entry whose names are not restricted to a stack.
         public NamedAddress(String ip, List<String> names) {
             this(ip, names, false, Optional.empty());
         }
     }
 
-    /// A service in a network.
+    /// The load balancing and DNS configuration of a service in a network.
     ///
-    /// @param vip the virtual address without prefix length; empty with dnsrr
-    /// @param backends addresses of the tasks that accept new connections, in the order of [Backend#task]
-    /// @param ports published on every node; only in the ingress network
-    /// @param routes the service's routes, only in the ingress network
-    /// @param authPorts see [io.panal.core.route.Routes#authPorts]
-    /// @param awaitsTask whether it has routes and no ready task, and requests should wait for the next one
-    /// @param slotNames the host names of its slots, with or without a task
+    /// @param vip the virtual IP without prefix length; empty with dnsrr
+    /// @param backends the tasks that accept new connections, sorted by [Backend#task]
+    /// @param ports the ports published on every node; only in the ingress network
+    /// @param routes the service's routes; only in the ingress network
+    /// @param authPorts the ports for auth requests; see [io.panal.core.route.Routes#authPorts]
+    /// @param awaitsTask whether the service has routes but no ready task, and requests should wait for the next
+    ///     task
+    /// @param slotNames the hostnames of the service's slots, with or without a task
     public record BalancedService(
             Id<Service> id,
             String name,
@@ -183,7 +195,7 @@ public record NetworkOrders(
             authPorts = List.copyOf(authPorts);
         }
 
-        /// A service without routes.
+        /// Creates a load-balanced service without HTTPS routes.
         public BalancedService(
                 Id<Service> id,
                 String name,
@@ -211,11 +223,13 @@ public record NetworkOrders(
                     id, name, aliases, vip, others, ports, routes, authPorts, awaitsTask, counted, scope, slotNames);
         }
 
+        /// Returns whether the service may scale to zero, so that proxies hold requests while no task is
+        /// ready.
         public boolean maySleep() {
             return counted.filter(RequestCounting::maySleep).isPresent();
         }
 
-        /// The TCP ports of its tasks to which the nodes' proxies connect.
+        /// Returns the TCP ports of the service's tasks to which the nodes' proxies connect.
         public Set<Integer> proxyPorts() {
             Set<Integer> used = new TreeSet<>(authPorts);
             routes.forEach(route -> used.add(route.port()));
@@ -224,16 +238,20 @@ public record NetworkOrders(
         }
     }
 
-    /// Marks a service whose requests the proxies count, because it scales by them.
+    /// Marks a service whose requests the proxies count for autoscaling.
     ///
-    /// @param maySleep whether requests wait whenever it has no ready task
+    /// @param maySleep whether requests wait whenever the service has no ready task
     public record RequestCounting(boolean maySleep) {}
 
-    /// @param name the task's name: web.1.ID
-    /// @param others its other names: the container's short id, and its host name
-    /// @param former the routes whose port an update changes, as they were; only for a task that it will replace
-    /// @param lacksPorts whether it has started before its service's first published port, and cannot answer there
-    /// @param lacksIpv6 whether the network has IPv6, and it has no such address
+    /// A task that receives a service's load-balanced connections.
+    ///
+    /// @param name the task's name, such as `web.1.ID`
+    /// @param others the task's other DNS names: the container's short ID and the hostname
+    /// @param former the previous version of the routes whose port an update changes; only for a task that the
+    ///     update will replace
+    /// @param lacksPorts whether the task started before the service's first published port, and so cannot respond
+    ///     there
+    /// @param lacksIpv6 whether the network has IPv6, but the task has no IPv6 address
     public record Backend(
             String name,
             String ip,
@@ -246,16 +264,18 @@ public record NetworkOrders(
             former = List.copyOf(former);
         }
 
+        /// Creates a backend that is up to date with the service's routes, ports and address families.
         public Backend(String name, String ip, List<String> others) {
             this(name, ip, others, List.of(), false, false);
         }
 
-        /// The task's id.
+        /// Returns the task's ID, which is the last part of the name.
         public String task() {
             return name.substring(name.lastIndexOf('.') + 1);
         }
 
-        /// Where this task listens for a route of its service.
+        /// Returns the port on which this task listens for a route: the previous port if an update has not
+        /// replaced the task yet.
         public int port(Route route) {
             return former.stream()
                     .filter(old -> old.name().equals(route.name()))

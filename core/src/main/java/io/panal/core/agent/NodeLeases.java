@@ -17,49 +17,57 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/// The leases of a node's fenced tasks. Times are readings of its monotonic clock. Not thread-safe.
+/// Tracks the leases of a node's fenced tasks, which may run only while the leader renews the lease. Times are
+/// readings of the node's monotonic clock. Not thread-safe.
 ///
-/// The host must be sure to end a task with its lease before it asks for a renewal. Orders only begin a lease,
-/// because they may come from a deposed leader; a grant renews or lifts it.
+/// Before requesting a renewal, the host must guarantee to kill the task when the lease expires. Orders only begin
+/// a lease, because orders may come from a deposed leader; a grant renews or releases the lease.
 public final class NodeLeases {
     private final NavigableMap<Id<Task>, Lease> leases = new TreeMap<>();
-    /// The tasks that the last orders fence, with their desired states.
+    /// The desired state of each task that is fenced in the latest orders.
     private final NavigableMap<Id<Task>, TaskState> fencedTasks = new TreeMap<>();
-    /// Tasks that have had a lease, and must never start.
+    /// The tasks that have ended while holding a lease, and must never start again.
     private final NavigableSet<Id<Task>> endedTasks = new TreeSet<>();
 
-    /// When the daemon began to stop in order.
+    /// The time at which the daemon began a graceful shutdown; empty before that.
     private Optional<Duration> stoppingSince = Optional.empty();
 
     private boolean hasShutdownGrant;
 
+    /// A fenced task's permission to run until `end` on the monotonic clock.
+    ///
     /// @param fence the number of the task's fence
-    /// @param isGranted whether the leader has granted it to this daemon; only then may the task start
+    /// @param isGranted whether the leader has granted the lease to this daemon; only then may the task start
     public record Lease(long fence, Duration end, boolean isGranted) {
+        /// Returns whether the lease has expired at a reading of the monotonic clock.
         public boolean isExpired(Duration now) {
             return end.compareTo(now) <= 0;
         }
     }
 
-    /// Whether a task may start.
+    /// The outcome of a task's lease check before the start: allowed, waiting for a grant, or refused.
     public enum Permission {
         GIVEN,
         AWAITED,
         REFUSED
     }
 
+    /// Returns a read-only view of all leases, by task ID.
     public Map<Id<Task>, Lease> all() {
         return Collections.unmodifiableMap(leases);
     }
 
-    /// Takes over a lease of the previous daemon.
+    /// Restores a lease that the previous daemon held. The lease counts as not yet granted to this daemon.
     public void adopt(Id<Task> task, long fence, Duration end) {
         leases.put(task, new Lease(fence, end, false));
     }
 
-    /// A task that runs already gets one lease unasked: the leader counts only from the first request.
+    /// Begins a lease for each newly fenced task in the orders.
     ///
-    /// @return whether a request should follow at once
+    /// A task that is already running gets a single lease period without a grant, because the leader counts only
+    /// from the first request.
+    ///
+    /// @return whether a lease request should be sent at once
     public boolean onOrders(List<Assignment> orders, Duration now) {
         boolean needsRequest = false;
         fencedTasks.clear();
@@ -76,14 +84,17 @@ public final class NodeLeases {
         return needsRequest;
     }
 
-    /// @param isGuarded whether the host is sure to end a task with its lease
+    /// Builds the renewal request for the leader; empty if no task is eligible.
+    ///
+    /// @param isGuarded a test of whether the host guarantees to kill a task when the lease expires
     public Optional<LeaseRequest> request(Duration now, Predicate<Id<Task>> isGuarded) {
         List<LeaseRequest.Holder> holders = leases.entrySet().stream()
                 .filter(lease -> isGuarded.test(lease.getKey()))
                 .map(lease ->
                         new LeaseRequest.Holder(lease.getKey(), lease.getValue().fence()))
                 .toList();
-        // The leader may count the usual lease again only when the host has given the extended one up.
+        // The leader may assume the default lease duration again only after the host has given up the extended
+        // lease.
         boolean isExtended = stoppingSince.isPresent()
                 || leases.values().stream().anyMatch(lease -> !lease.isExpired(now.plus(Fences.LEASE)));
         return holders.isEmpty() ? Optional.empty() : Optional.of(new LeaseRequest(now, holders, isExtended));
@@ -99,6 +110,8 @@ public final class NodeLeases {
         return hasShutdownGrant || leases.isEmpty();
     }
 
+    /// Renews and releases leases according to the leader's response. A renewal counts from the time at which the
+    /// request was sent.
     public void onGrant(LeaseGrant grant) {
         hasShutdownGrant |= stoppingSince
                 .filter(since -> !grant.extended().isEmpty() || since.compareTo(grant.sentAt()) < 0)
@@ -116,12 +129,15 @@ public final class NodeLeases {
         }
     }
 
-    /// Whether a task whose start has begun may go on. Its fence may have come meanwhile, and have no grant yet.
+    /// Returns whether a task whose start is in progress may continue. An unexpired lease suffices, because the
+    /// fence may have been added during the start and have no grant yet.
     public boolean mayContinueStart(Id<Task> task, Duration now) {
         Lease lease = leases.get(task);
         return lease == null ? !endedTasks.contains(task) : !lease.isExpired(now);
     }
 
+    /// Returns whether a task may start now, must wait for a lease grant, or is refused. An unfenced task may
+    /// start.
     public Permission startPermission(Id<Task> task, Duration now) {
         Lease lease = leases.get(task);
         if (lease == null) {
@@ -134,7 +150,7 @@ public final class NodeLeases {
         return isGrantPossible ? Permission.AWAITED : Permission.REFUSED;
     }
 
-    /// The tasks whose leases have ended, and which the leader no longer fences.
+    /// Returns the tasks whose leases have expired and that are no longer fenced in the leader's orders.
     public List<Id<Task>> findAbandonedTasks(Duration now) {
         return leases.entrySet().stream()
                 .filter(lease -> lease.getValue().isExpired(now) && !fencedTasks.containsKey(lease.getKey()))
@@ -142,14 +158,14 @@ public final class NodeLeases {
                 .toList();
     }
 
-    /// The task has no process any more.
+    /// Drops the lease of a task whose process has exited, and prevents that task from starting again.
     public void onTaskExited(Id<Task> task) {
         if (leases.remove(task) != null) {
             endedTasks.add(task);
         }
     }
 
-    /// Nothing of the task is left on the host.
+    /// Discards all lease state of a task that has been removed from the host.
     public void onTaskRemoved(Id<Task> task) {
         leases.remove(task);
         endedTasks.remove(task);

@@ -25,12 +25,12 @@ import java.util.function.UnaryOperator;
 /// Only the connection from the leader to the node uses this record. Both ends have the complete orders.
 ///
 /// @param since the generation of the orders to which the changes apply
-/// @param rest the new orders without tasks, volumes, known networks and the nodes' addresses, and without the
-///   endpoints and services of overlays. It has the checklist only if that has changed
+/// @param rest the new orders without tasks, volumes, known networks, node addresses, overlays and certificates;
+///     includes the checklist only if changed
 /// @param overlays the overlays whose endpoints or services have changed
-/// @param settings the overlays that have come, gone or changed otherwise, without endpoints and services.
-///   `rest` has no overlays: a node may be in a thousand
-/// @param certificates empty if none has changed; `rest` has none
+/// @param settings the overlays that were added, removed or otherwise changed, without endpoints and services.
+///     `rest` omits overlays because a node may be in a thousand
+/// @param certificates the changed certificates; empty if none has changed
 public record OrderChanges(
         long since,
         Assignments rest,
@@ -46,9 +46,9 @@ public record OrderChanges(
         overlays = List.copyOf(overlays);
     }
 
-    /// The changes in an overlay.
+    /// The changes to the peers and services of an overlay network.
     ///
-    /// @param backends by the id of a service that is in `services` without its backends: how these have changed
+    /// @param backends the backend changes, by service ID, for each service that `services` lists without backends
     public record Members(
             Id<Network> network,
             Difference<Peer, String> peers,
@@ -136,7 +136,7 @@ public record OrderChanges(
         return new OrderChanges(since, rest, changedTasks, volumes, known, overlays, nodes, settings, certificates);
     }
 
-    /// Applies the changes to the previous orders.
+    /// Applies the changes to the previous orders, and returns the complete new orders.
     Assignments applyTo(Assignments previous) {
         Map<Id<Network>, Overlay> carried = overlaysById(previous);
         Map<Id<Network>, Members> changed = new TreeMap<>();

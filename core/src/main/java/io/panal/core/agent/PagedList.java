@@ -7,23 +7,25 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// A list in the order of its keys, whose versions share the pages that have not changed. Immutable, but not
-/// thread-safe.
+/// A persistent list, sorted by key, whose versions share unchanged pages. Immutable, but not thread-safe.
 ///
-/// So two versions are compared without reading most of their elements. The result of the last comparison is kept,
-/// because a thousand nodes ask for the same one.
+/// Sharing lets two versions be compared without reading most elements. The last comparison is cached, because a
+/// thousand nodes need the same difference.
 public final class PagedList<T> {
     private static final int PAGE_SIZE = 64;
 
-    /// An element that differs between two versions; an empty side does not have its key.
+    /// An element that differs between two versions of the list; a side is empty if that version lacks the key.
     record Change<T>(Optional<T> before, Optional<T> after) {}
 
-    /// @param version the version of the former list, which is not kept itself: it would keep all lists before it
+    /// The cached result of a comparison with a previous list.
+    ///
+    /// @param version the previous list's version token; a reference to the list itself would retain all earlier
+    ///     lists
     private record Comparison<T>(Object version, List<Change<T>> changes) {}
 
     private final Function<T, String> key;
 
-    /// None is empty.
+    /// The elements in key order, split into non-empty pages.
     private final List<List<T>> pages;
 
     private final Object version = new Object();
@@ -34,18 +36,19 @@ public final class PagedList<T> {
         this.pages = pages;
     }
 
-    /// An empty list.
+    /// Returns an empty list that sorts elements by the key function.
     public static <T> PagedList<T> empty(Function<T, String> key) {
         return new PagedList<>(key, List.of());
     }
 
+    /// Returns the elements in key order.
     public Stream<T> stream() {
         return pages.stream().flatMap(List::stream);
     }
 
-    /// The next version; this one itself if nothing changes.
+    /// Returns a new version with the changes applied, or this list if nothing changes.
     ///
-    /// @param changes the new element for each key; empty removes it
+    /// @param changes the new element for each key; an empty value removes the key
     public PagedList<T> withChanges(NavigableMap<String, Optional<T>> changes) {
         List<List<T>> next = new ArrayList<>(pages.size() + 1);
         boolean isChanged = false;
@@ -81,7 +84,7 @@ public final class PagedList<T> {
         return key.apply(pages.get(page).getFirst());
     }
 
-    /// The last page that does not begin after a key, or the first one.
+    /// Returns the index of the page for a key: the last page whose first key is not greater, or 0.
     private int pageOf(String sought) {
         int low = 0;
         int high = pages.size() - 1;
@@ -104,7 +107,7 @@ public final class PagedList<T> {
         }
     }
 
-    /// The differences from any other list with the same keys, in their order.
+    /// Returns the differences from another list with the same key function, in key order.
     List<Change<T>> changesSince(PagedList<T> previous) {
         if (previous.version.equals(version)) {
             return List.of();

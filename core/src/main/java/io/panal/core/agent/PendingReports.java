@@ -12,18 +12,20 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Decides which tasks to report to the leader, and when. Each report costs the managers an entry of the log.
+/// Batches and delays task status reports to the leader, because each report costs the managers a Raft log entry.
 ///
-/// The states PREPARING and STARTING are reported only if they last, because most are over quickly. Reports at
-/// short intervals are collected: the more tasks are starting, the longer the interval. After a pause, a report is
-/// sent immediately. The end of a task does not wait for starting tasks, because clients may still be sent to the
-/// task that has ended.
+/// The states PREPARING and STARTING usually pass quickly, and are reported only after a delay. Reports in quick
+/// succession are batched: the more tasks are starting, the longer the interval. After a pause, a report is sent
+/// immediately. A task's exit does not wait for starting tasks, because clients may still be routed to the exited
+/// task.
 final class PendingReports {
     private static final Duration TRANSIENT_STATE_DELAY = Duration.ofMillis(200);
     private static final Duration INTERVAL_MIN = Duration.ofMillis(40);
     private static final Duration INTERVAL_PER_STARTING_TASK = Duration.ofMillis(3);
     private static final Duration INTERVAL_MAX = Duration.ofMillis(160);
 
+    /// The earliest time at which a task's status is reported.
+    ///
     /// @param urgent whether to use the shortest interval, regardless of starting tasks
     private record Due(Instant at, boolean urgent) {
         Due merge(Due other) {
@@ -55,20 +57,20 @@ final class PendingReports {
         startingTasks.remove(task);
     }
 
-    /// Forgets everything, for a new session.
+    /// Discards all pending reports, for a new session.
     void clear() {
         unreported.clear();
         startingTasks.clear();
         lastReportAt = Instant.EPOCH;
     }
 
-    /// Adjusts all times after a jump of the agent's time.
+    /// Shifts all stored times by a jump of the agent's clock.
     void onClockJump(Duration by) {
         unreported.replaceAll((_, due) -> new Due(due.at().plus(by), due.urgent()));
         lastReportAt = lastReportAt.plus(by);
     }
 
-    /// When [#takeDue] will return something; empty if there is nothing to report.
+    /// Returns the time at which the next report is due; empty if nothing is pending.
     Optional<Instant> dueAt() {
         return unreported.values().stream().map(this::earliestSendTime).min(Instant::compareTo);
     }
@@ -84,7 +86,7 @@ final class PendingReports {
         return most.compareTo(INTERVAL_MIN) < 0 ? INTERVAL_MIN : most;
     }
 
-    /// The tasks to report now.
+    /// Removes and returns the tasks whose status must be reported now.
     List<Id<Task>> takeDue(Instant now) {
         if (unreported.values().stream().allMatch(due -> earliestSendTime(due).isAfter(now))) {
             return List.of();

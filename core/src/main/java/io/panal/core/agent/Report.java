@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/// A node's report about one of its tasks.
+/// A node's report of a task's status to the leader.
 ///
-/// The node may be faulty or malicious. Incomplete reports are rejected, and long texts are shortened, so that an
-/// entry of the log always has room for a report.
+/// The node may be faulty or malicious. Incomplete reports are rejected and long strings are truncated, so that a
+/// report always fits into a Raft log entry.
 public record Report(Id<Task> task, TaskStatus status) {
     // These texts stay in the state for each task of the node, and for each task in its services' histories.
     private static final int ERROR_CHARACTERS_MAX = 1024;
@@ -53,7 +53,8 @@ public record Report(Id<Task> task, TaskStatus status) {
         }
     }
 
-    /// The memory that its texts and ports take. A port without values has only two bytes in a message.
+    /// Estimates the heap bytes of the report's strings and ports. The message size is no measure, because an
+    /// empty port takes only two bytes there.
     public long bytes() {
         int container = status.containerStatus()
                 .map(state -> state.containerId().length() + state.imageDigest().length())

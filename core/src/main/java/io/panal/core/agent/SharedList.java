@@ -6,25 +6,27 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// One node's part of [PagedList] that all nodes of a network share. Immutable, but not thread-safe.
+/// A node's lazy projection of a [PagedList] that all nodes of a network share. Immutable, but not thread-safe.
 ///
-/// Making it reads no element, and comparing it with its former version reads only the changed ones. The leader
+/// Creation reads no element, and a comparison with a previous version reads only the changed elements. The leader
 /// needs all elements only for the first orders of a session.
 ///
-/// @param <S> the shared elements
+/// @param <S> the type of the shared elements
 public final class SharedList<S, T> extends AbstractList<T> {
     private final PagedList<S> pages;
     private final Function<S, Optional<T>> projection;
     private Optional<List<T>> materialized = Optional.empty();
 
-    /// @param projection gives the node's element, which has the same key, or none. Only lists whose functions are
-    /// equal compare quickly
+    /// Creates a projection of a shared list, without reading any element.
+    ///
+    /// @param projection a function that maps a shared element to the node's element with the same key, or to
+    ///     empty. Only lists with equal functions compare quickly
     public SharedList(PagedList<S> pages, Function<S, Optional<T>> projection) {
         this.pages = pages;
         this.projection = projection;
     }
 
-    /// As [List#copyOf], but keeps a list of this class.
+    /// Returns an immutable copy like [List#copyOf], but leaves a [SharedList] unchanged and lazy.
     static <T> List<T> copyOf(List<T> list) {
         return list instanceof SharedList<?, ?> ? list : List.copyOf(list);
     }
@@ -51,6 +53,7 @@ public final class SharedList<S, T> extends AbstractList<T> {
         return materialize().size();
     }
 
+    /// Returns the backing list of another shared list with the same projection; otherwise empty.
     @SuppressWarnings("unchecked") // equal functions take the same elements
     private Optional<PagedList<S>> pagesOf(Object other) {
         return other instanceof SharedList<?, ?> list && list.projection.equals(projection)
@@ -58,7 +61,10 @@ public final class SharedList<S, T> extends AbstractList<T> {
                 : Optional.empty();
     }
 
-    /// @return empty if the former list is of another kind, so that all elements must be compared
+    /// Computes the difference from a previous list by reading only the changed pages.
+    ///
+    /// @return empty if the previous list is not the same kind of projection, so that the caller must compare all
+    ///     elements
     <K extends Comparable<K>> Optional<Difference<T, K>> changesSince(List<T> previous, Function<T, K> key) {
         return pagesOf(previous).map(known -> {
             List<T> put = new ArrayList<>();

@@ -9,15 +9,16 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/// Lets the tasks of a revision share one spec, in a message with orders and in the memory of the node.
+/// Deduplicates the spec among the tasks of a revision, both in a message with orders and in the node's memory.
 ///
-/// Otherwise a node would get a copy for each of its tasks, including the ended ones of each slot's history.
+/// Otherwise a node would get a copy for each task, including the ended tasks in each slot's history.
 final class SharedSpecs {
-    /// One task of each spec that was seen, by the id of its service.
+    /// The first task seen with each distinct spec, by service ID.
     private final Map<Id<Service>, List<Assignment>> holders = new LinkedHashMap<>();
 
     private final Map<String, Assignment> byTask = new LinkedHashMap<>();
 
+    /// Returns an earlier task with the same spec, or records this task as the first and returns empty.
     private Optional<Assignment> findOrAdd(Assignment task) {
         List<Assignment> known = holders.computeIfAbsent(task.service().id(), _ -> new ArrayList<>());
         for (Assignment holder : known) {
@@ -29,9 +30,9 @@ final class SharedSpecs {
         return Optional.empty();
     }
 
-    /// At the leader: returns the task without its spec if an earlier task of the message has the same.
+    /// Returns the task without a spec if an earlier task of the message has the same spec. Called at the leader.
     ///
-    /// @param references receives the id of that earlier task, under the id of this one
+    /// @param references a map that receives the earlier task's ID, keyed by this task's ID
     Assignment strip(Assignment task, Map<String, String> references) {
         Optional<Assignment> holder = findOrAdd(task);
         holder.ifPresent(
@@ -39,12 +40,12 @@ final class SharedSpecs {
         return holder.isPresent() ? task.withoutSpec() : task;
     }
 
-    /// At the node: notes a task of the previous orders, whose spec new tasks may share.
+    /// Records a task of the previous orders, so that new tasks can share its spec. Called at the node.
     void remember(Assignment task) {
         var _ = findOrAdd(task);
     }
 
-    /// At the node: undoes [#strip], for the tasks of a message in their order.
+    /// Restores the spec that [#strip] removed. Called at the node for each task, in message order.
     Assignment restore(Assignment task, Map<String, String> references) {
         String holder = references.get(task.task().value());
         if (holder != null) {

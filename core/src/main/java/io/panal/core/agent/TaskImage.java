@@ -5,16 +5,18 @@ import io.panal.core.model.Revision;
 import io.panal.core.model.Service;
 import io.panal.core.text.ImageNames;
 
-/// An image that a node needs, and the ways to get it.
+/// An image that a node needs, with the details for fetching the image.
 ///
-/// @param registryAuth base 64; empty if none
+/// @param registryAuth the registry credentials in Base64; empty if none
 /// @param managerDigest the image's digest, as in [Revision]
-/// @param isConfined whether a deployer has chosen its registry
+/// @param isConfined whether a deployer chose the image's registry
 public record TaskImage(String reference, String registryAuth, String managerDigest, boolean isConfined) {
+    /// Creates an image request without the restrictions for deployers.
     public TaskImage(String reference, String registryAuth, String managerDigest) {
         this(reference, registryAuth, managerDigest, false);
     }
 
+    /// Returns the image and registry credentials of a service's revision.
     public static TaskImage of(Service service, Revision revision) {
         return new TaskImage(
                 revision.imageName(),
@@ -23,6 +25,7 @@ public record TaskImage(String reference, String registryAuth, String managerDig
                 service.deployment().filter(Deployment::isConfined).isPresent());
     }
 
+    /// Returns the image and registry credentials of an assigned task.
     public static TaskImage of(Assignment order) {
         return new TaskImage(
                 TaskRequests.container(order).image(),
@@ -31,7 +34,8 @@ public record TaskImage(String reference, String registryAuth, String managerDig
                 order.service().isConfined());
     }
 
-    /// The image of one of the task's hooks. The login goes only to the registry that it is for.
+    /// Returns the image for a lifecycle hook of the task. The credentials are included only if the hook's image
+    /// is in the same registry.
     public TaskImage ofHook(String image) {
         boolean hasLogin = ImageNames.domain(image).equals(ImageNames.domain(reference));
         return new TaskImage(image, hasLogin ? registryAuth : "", "", isConfined);

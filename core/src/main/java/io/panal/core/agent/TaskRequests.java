@@ -25,15 +25,18 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Translates a task to the request that `docker run` would send for the same container.
+/// Translates a task to the create request that `docker run` would send for the same container.
 ///
-/// Names and labels are Docker's (28.5): container `SERVICE.SLOT.TASKID`, labels `com.docker.swarm.*`. A request
-/// says nothing of the task's overlay networks, secrets and configs: its node prepares them.
+/// Names and labels follow Docker 28.5: the container is `SERVICE.SLOT.TASKID`, with labels `com.docker.swarm.*`.
+/// The request omits overlay networks, secrets and configs, which the node prepares separately.
 public final class TaskRequests {
     private TaskRequests() {}
 
-    /// @param order the task's order, with numbers for all its published ports
-    /// @throws IllegalArgumentException for the user, if the task has no container or an unknown placeholder
+    /// Builds the container create request for a task, with all templates expanded.
+    ///
+    /// @param order the task's assignment, with numbers for all published ports
+    /// @throws IllegalArgumentException with a message for the user, if the task has no container spec or an
+    ///     unknown placeholder
     public static CreateContainer of(Assignment order, Id<Node> node, Node.Description description) {
         ContainerSpec spec = container(order);
         var template = order.template(node, description);
@@ -54,7 +57,7 @@ public final class TaskRequests {
                 spec.env().stream().map(pair -> expand(template, pair)).toList());
         set(request, "Labels", labels(order, node));
         set(request, "Healthcheck", spec.healthcheck());
-        // A host that shuts down gives the task the same time as its service would.
+        // A host shutdown then uses the same stop grace period as the service.
         spec.stopGracePeriod()
                 .ifPresent(grace -> request.put(
                         "StopTimeout", Math.clamp(grace.plusMillis(999).toSeconds(), 0, Integer.MAX_VALUE)));
@@ -78,8 +81,10 @@ public final class TaskRequests {
         return toCreateRequest(request);
     }
 
-    /// The request for the container of a `pre_start` hook: the task's with another command, and without mounts and
-    /// ports. Its node gives it the mounts of the task's container, so that both see the same anonymous volumes.
+    /// Builds the create request for a `pre_start` hook's container: the task's settings with the hook's command,
+    /// and without mounts or ports.
+    ///
+    /// The node adds the mounts of the task's container, so that both containers share the anonymous volumes.
     public static CreateContainer ofHook(ContainerConfig task, HostConfig taskHost, Hook hook) {
         ContainerConfig.Command command = task.command();
         ObjectNode request = JsonNodeFactory.instance
@@ -104,8 +109,8 @@ public final class TaskRequests {
         return toCreateRequest(request);
     }
 
-    /// The request for a trial of a backup: the task's program and limits, but nothing by which it could reach others.
-    /// Each volume becomes an anonymous one.
+    /// Builds the create request for an isolated container that verifies a backup: the task's command and limits,
+    /// without network, ports or writable binds. Other volumes become anonymous.
     ///
     /// @param restored the volumes in whose place the node mounts the backup's data
     public static CreateContainer ofTrial(CreateContainer task, Set<String> restored) {
@@ -141,7 +146,9 @@ public final class TaskRequests {
         return toCreateRequest(request);
     }
 
-    /// @throws IllegalArgumentException if the task has none
+    /// Returns the container spec of an assigned task.
+    ///
+    /// @throws IllegalArgumentException if the task has no container spec
     public static ContainerSpec container(Assignment order) {
         return order.spec()
                 .containerSpec()
@@ -224,7 +231,8 @@ public final class TaskRequests {
         return labels;
     }
 
-    /// Managers check only the source, so other texts that are not valid templates stay as they are.
+    /// Converts a mount to JSON with the templates expanded. Managers validate only the source, so an invalid
+    /// template in any other field is left unchanged.
     private static ObjectNode expandMount(ContainerSpec.Mount mount, TaskTemplate template) {
         ObjectNode json = ((ObjectNode) Codec.JSON.tree(mount))
                 .put("Type", mount.type().isEmpty() ? "bind" : mount.type())
@@ -255,7 +263,7 @@ public final class TaskRequests {
     private static CreateContainer toCreateRequest(ObjectNode request) {
         request.putObject("NetworkingConfig");
         if (request.path("Entrypoint").isEmpty()) {
-            // In a spec, an empty list means the image's own.
+            // In a spec, an empty list means the image's entrypoint.
             request.remove("Entrypoint");
         }
         return Codec.JSON.bind(request, CreateContainer.class);

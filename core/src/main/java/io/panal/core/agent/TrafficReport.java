@@ -7,11 +7,12 @@ import io.panal.core.model.Task;
 import java.util.List;
 import java.util.Objects;
 
-/// The requests that have ended at one node's proxy since its last report.
+/// The counts of HTTP requests that a node's proxy has completed since the previous report, by route and by task.
 public record TrafficReport(List<OfRoute> routes, List<OfTask> tasks) {
-    /// For each list. A node keeps the rest for its next report.
+    /// Limits the routes, and separately the tasks, in a report. The node keeps the remainder for the next report.
     public static final int ENTRIES_MAX = 400;
 
+    /// The request counts of a service's route, identified by the route's name.
     public record OfRoute(Id<Service> service, String name, RequestCounts counts) {
         public OfRoute {
             Objects.requireNonNull(service, "a route's requests need a service");
@@ -19,6 +20,7 @@ public record TrafficReport(List<OfRoute> routes, List<OfTask> tasks) {
         }
     }
 
+    /// The counts of the requests that the proxy forwarded to a task.
     public record OfTask(Id<Task> task, RequestCounts counts) {
         public OfTask {
             Objects.requireNonNull(task, "a task's requests need a task");

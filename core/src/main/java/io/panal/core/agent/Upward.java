@@ -15,12 +15,12 @@ import java.util.Optional;
 /// A message from a node to the leader.
 @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
 public sealed interface Upward {
-    /// The first message of a session.
+    /// The first message of a session, in which a node describes itself to the leader.
     ///
-    /// @param address the address at which other nodes reach this one; if empty, the leader uses the connection's
-    ///     address
-    /// @param managerAddress its address for consensus, host:port; empty on a worker
-    /// @param keepsOverlays always true, as is `keepsBackends`; a leader of 0.2.0 reads both
+    /// @param address the node's advertised address; if empty, the leader uses the connection's source address
+    /// @param managerAddress the node's Raft address as `host:port`; empty on a worker
+    /// @param keepsOverlays a compatibility flag that is always true, like `keepsBackends`; a leader of 0.2.0
+    ///     reads both
     record Hello(
             Node.Description description,
             String address,
@@ -29,10 +29,12 @@ public sealed interface Upward {
             boolean keepsBackends,
             Optional<Membership.Report> report)
             implements Upward {
+        /// Creates a session's first message without a membership report.
         public Hello(Node.Description description, String address, String managerAddress) {
             this(description, address, managerAddress, true, true, Optional.empty());
         }
 
+        /// Creates a session's first message with a membership report, which supplies the Raft address.
         public Hello(Node.Description description, String address, Membership.Report report) {
             this(description, address, report.managerAddress(), true, true, Optional.of(report));
         }
@@ -45,37 +47,41 @@ public sealed interface Upward {
         }
     }
 
-    /// Replaces the report of the greeting.
+    /// Updates the membership report that the node sent in [Hello].
     record OfMembership(Membership.Report report) implements Upward {
         public OfMembership {
             Objects.requireNonNull(report, "a message about the membership needs a report");
         }
     }
 
-    /// @param clock the time of the node
+    /// A node's periodic liveness signal.
+    ///
+    /// @param clock the node's wall clock time, for detecting skew
     record Heartbeat(Optional<Instant> clock) implements Upward {
         public Heartbeat() {
             this(Optional.empty());
         }
     }
 
+    /// A batch of task status reports.
     record Reports(List<Report> reports) implements Upward {
         public Reports {
             reports = List.copyOf(reports);
         }
     }
 
-    /// The node's kernel matches the orders of this generation and all earlier ones.
+    /// Acknowledges that the node's kernel network state matches the orders up to this generation.
     record Connected(long generation) implements Upward {}
 
-    /// Asks for addresses for a container that a user started with `docker run` on a network of the swarm. The
-    /// leader answers with [Downward.Hosted].
+    /// Requests addresses for a standalone container (`docker run`) on a swarm network. The leader responds with
+    /// [Downward.Hosted].
     ///
-    /// @param guest chosen by this node; the next orders contain the lease under this id
-    /// @param network its name or id
-    /// @param names the names of the container; its own name comes first
+    /// @param guest the attachment's ID, chosen by this node; the next orders contain the address lease under this
+    ///     ID
+    /// @param network the network's name or ID
+    /// @param names the container's DNS names, starting with the container name
     /// @param address the requested address; empty for any
-    /// @param disablesIpv6 whether the container has no use for such an address
+    /// @param disablesIpv6 whether the container needs no IPv6 address
     record Hosts(
             Id<Guest> guest, String container, String network, List<String> names, String address, boolean disablesIpv6)
             implements Upward {
@@ -88,51 +94,55 @@ public sealed interface Upward {
         }
     }
 
-    /// Such containers are gone. The node repeats this message until the orders no longer contain them.
+    /// Releases the overlay attachments of standalone containers that are gone. The node repeats this message
+    /// until the orders no longer contain the attachments.
     record Drops(List<Id<Guest>> guests) implements Upward {
         public Drops {
             guests = List.copyOf(guests);
         }
     }
 
-    /// A message about images that nodes fetch from each other.
+    /// A message that coordinates the peer-to-peer distribution of images between nodes.
     record OfImages(NodeImageMessage word) implements Upward {
         public OfImages {
             Objects.requireNonNull(word, "a message about images needs content");
         }
     }
 
-    /// Follows the first orders of a session, and each change.
+    /// Reports the state of the node's volumes. Sent after the first orders of a session, and after each change.
     record OfVolumes(VolumeReports reports) implements Upward {
         public OfVolumes {
             Objects.requireNonNull(reports, "a message about volumes needs reports");
         }
     }
 
-    /// Comes regularly while a service that scales is awake, and at once when a request waits for one. Also every
-    /// few seconds while routes get requests.
+    /// Reports the node's load for autoscaling and traffic statistics.
+    ///
+    /// Sent periodically while an autoscaled service is running, at once when a request waits for such a service,
+    /// and every few seconds while routes receive requests.
     record OfLoad(LoadReport report) implements Upward {
         public OfLoad {
             Objects.requireNonNull(report, "a message about load needs a report");
         }
     }
 
-    /// Comes regularly while the node has fenced tasks, which a leader of 0.2.0 never orders.
+    /// Requests the renewal of leases. Sent periodically while the node has fenced tasks, which a leader of 0.2.0
+    /// never assigns.
     record OfLeases(LeaseRequest request) implements Upward {
         public OfLeases {
             Objects.requireNonNull(request, "a message about leases needs a request");
         }
     }
 
-    /// The daemon stops, for example for an upgrade, but its containers continue. The leader waits longer for its
-    /// return.
+    /// Announces that the daemon is stopping, for example for an upgrade, while the containers keep running. The
+    /// leader then waits longer for the node.
     ///
-    /// @param isFailure whether the daemon ends because it cannot continue, which gets no grace period
+    /// @param isFailure whether the daemon exits because of a fatal error, which gets no grace period
     record Pausing(boolean isFailure) implements Upward {}
 
-    /// The host shuts down, with all its containers.
+    /// Announces that the host is shutting down, with all containers.
     record Parting() implements Upward {}
 
-    /// The node leaves the swarm permanently.
+    /// Announces that the node is leaving the swarm permanently.
     record Farewell() implements Upward {}
 }

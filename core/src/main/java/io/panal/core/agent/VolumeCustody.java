@@ -2,18 +2,19 @@ package io.panal.core.agent;
 
 import io.panal.core.model.Volume;
 
-/// Decides a node's next step for a volume that it owns or has owned. Each step is one change on the disk that
-/// happens wholly or not at all, so a node that is killed continues with the same answer.
+/// Decides a node's next step for a pinned volume that the node owns or has owned. Each step is a single atomic
+/// change on disk, so a killed node resumes with the same decision.
 public final class VolumeCustody {
     private VolumeCustody() {}
 
-    /// What the node has.
+    /// The observed state of a pinned volume on this node's disk.
     ///
-    /// @param epoch the epoch of the copy under the volume's name; 0 if that is not a copy of this volume
-    /// @param isFrozen whether no container may start with it
-    /// @param hasArrival whether the whole copy of the order's transfer waits on this node
+    /// @param epoch the ownership epoch of the copy under the volume's name; 0 if that is not a copy of this
+    ///     volume
+    /// @param isFrozen whether containers are blocked from starting with the volume
+    /// @param hasArrival whether the order's transfer has delivered a complete copy to this node
     /// @param wasRemoved whether a user removed the copy of the order's epoch with `docker volume rm`
-    /// @param hasVanished whether it had files, and is empty although none of its containers has deleted them
+    /// @param hasVanished whether the volume had files, and is now empty although no container deleted the files
     public record LocalState(
             Volume.Content content,
             long epoch,
@@ -22,24 +23,31 @@ public final class VolumeCustody {
             boolean wasRemoved,
             boolean hasVanished) {}
 
-    /// A change to make, or the result if none is needed.
+    /// The next change to a local volume, or the status to report if no change is needed.
     public enum Step {
-        /// Create the volume if there is none, and mark it with the order's epoch.
+        /// Creates the volume if missing, and marks the volume with the order's epoch.
         CLAIM,
-        /// Give the copy that has arrived the volume's name and the order's epoch.
+        /// Moves the transferred copy into place, under the volume's name and with the order's epoch.
         INSTALL,
-        /// Give the local volume another name, once no container runs with it.
+        /// Renames the local volume out of the way, once no running container uses the volume.
         SET_ASIDE,
         DELETE,
+        /// Blocks containers from starting with the volume.
         FREEZE,
+        /// Allows containers to start with the volume again.
         THAW,
+        /// The local copy matches the order.
         KEPT,
+        /// The node should have the volume's data, but does not.
         MISSING,
+        /// The volume was removed from this node, or has a separate file system and so is not pinned.
         GONE,
+        /// The node no longer holds the copy of an earlier epoch.
         RELEASED,
         NOTHING
     }
 
+    /// Returns the next step that brings a volume's local state closer to the leader's order.
     public static Step next(VolumeOrder order, LocalState local) {
         boolean isOld = local.epoch() > 0 && local.epoch() < order.epoch();
         return switch (order.role()) {
@@ -84,8 +92,8 @@ public final class VolumeCustody {
         if (local.content() == Volume.Content.SHARED) {
             return Step.GONE;
         }
-        // Nobody owned the epoch before a pin. A copy of it has arrived after the backup from which the swarm was
-        // restored, so it is newer than the data that was given up.
+        // The epoch just before a pin had no owner. A copy with that epoch arrived after the backup from which the
+        // swarm was restored, and so is newer than the abandoned data.
         return local.epoch() > 0 && local.epoch() < epoch - 1 ? Step.SET_ASIDE : Step.CLAIM;
     }
 }

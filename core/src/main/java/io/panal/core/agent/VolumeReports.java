@@ -12,19 +12,20 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// All that a node has to say about volumes. Each message replaces the one before.
+/// A node's complete report about volumes to the leader. Each message replaces the previous message.
 ///
-/// The node may be faulty or malicious: the leader takes a report only from the node that has the order for it.
+/// The node may be faulty or malicious: the leader accepts a report only from the node that has the matching
+/// order.
 ///
 /// @param unclaimed the node's other named volumes
-/// @param freeBytes roughly the room that the node has for more volumes; empty if it does not say
-/// @param inDocker the names under which a Docker on the node's server has files, and the node has none
+/// @param freeBytes the approximate free space for more volumes; empty if not reported
+/// @param inDocker the names of volumes that have files in a Docker on the same server, but not in Panal
 public record VolumeReports(
         List<Report> reports, Map<String, Volume.Content> unclaimed, Optional<Long> freeBytes, List<String> inDocker) {
-    /// The most unclaimed volumes that a node reports.
+    /// Limits the unclaimed volumes, and separately Docker's volumes, in a node's message.
     public static final int UNCLAIMED_MAX = 2000;
 
-    /// The most reports of a node.
+    /// Limits the reports about pinned volumes in a node's message.
     public static final int REPORTS_MAX = 10_000;
 
     private static final int NAME_CHARACTERS_MAX = 255;
@@ -43,13 +44,17 @@ public record VolumeReports(
         unclaimed = Collections.unmodifiableMap(new TreeMap<>(unclaimed));
     }
 
+    /// Creates a message without free space or Docker's volumes.
     public VolumeReports(List<Report> reports, Map<String, Volume.Content> unclaimed) {
         this(reports, unclaimed, Optional.empty(), List.of());
     }
 
-    /// @param epoch the epoch of the order that it answers
-    /// @param diskFault how writes to the volume's file system go wrong; empty if they work
+    /// A node's status for a single pinned volume.
+    ///
+    /// @param epoch the epoch of the order to which the report responds
+    /// @param diskFault the way in which writes to the volume's file system fail; empty if writes work
     public record Report(Id<Volume> volume, long epoch, OrderStatus news, Optional<Volume.DiskFault> diskFault) {
+        /// Creates a report for a volume without a disk fault.
         public Report(Id<Volume> volume, long epoch, OrderStatus news) {
             this(volume, epoch, news, Optional.empty());
         }
@@ -60,54 +65,54 @@ public record VolumeReports(
         }
     }
 
-    /// What has become of an order.
+    /// The progress or result of a volume order on a node.
     @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
     public sealed interface OrderStatus {}
 
-    /// The owner has the data, or a previous owner that must hold its copy has that.
+    /// Reports that the owner, or a previous owner that must hold a copy, has the volume's data.
     ///
-    /// @param ownEpoch the epoch of its copy
-    /// @param sizeBytes negative before it was measured
-    /// @param notice what must still happen before the data is whole; empty if nothing
+    /// @param ownEpoch the epoch of the node's copy
+    /// @param sizeBytes the volume's size; negative until measured
+    /// @param notice the step that is still needed before the data is complete; empty if none
     public record Kept(long ownEpoch, long sizeBytes, String notice) implements OrderStatus {
         public Kept {
             notice = truncate(notice);
         }
     }
 
-    /// The owner cannot follow its order yet.
+    /// Reports that the owner cannot carry out the volume's order yet, with the reason.
     public record Waiting(String why) implements OrderStatus {
         public Waiting {
             why = truncate(why);
         }
     }
 
-    /// The node has a copy for which it has no order. The report has the epoch of that copy.
+    /// Reports a copy of a volume for which the node has no order. The report carries that copy's epoch.
     public record Unordered() implements OrderStatus {}
 
-    /// The owner does not have the data.
+    /// Reports that the owner does not have the volume's data.
     public record Missing() implements OrderStatus {}
 
-    /// The volume was removed on purpose, or is not one to pin.
+    /// Reports that the volume was removed on purpose, or is not eligible for pinning.
     public record Gone() implements OrderStatus {}
 
-    /// A former owner no longer has a copy under the volume's name.
+    /// Reports that a previous owner no longer has a copy under the volume's name.
     public record Released() implements OrderStatus {}
 
-    /// The target's progress in one phase of a transfer.
+    /// Reports the target node's progress in a phase of a volume transfer.
     public record Copied(String transfer, Volume.Phase phase, Volume.Progress progress) implements OrderStatus {
         public Copied {
             Objects.requireNonNull(progress, "a report of a copy needs its progress");
         }
     }
 
-    /// A round is on the standby's disk, and survives a power failure.
+    /// Reports that a replication round is durably stored on the standby's disk.
     ///
-    /// @param capturedAfter the time from the round's start on this node to the moment that the copy shows, at
-    ///     most
-    /// @param pause how long the tasks were paused; zero if they were not
-    /// @param notice why the node lacks an image that a take-over needs; empty if it does not
-    /// @param isEmpty whether the round found no file in any of its volumes
+    /// @param capturedAfter an upper bound for the time from the round's start on this node to the captured
+    ///     instant
+    /// @param pause the time for which the tasks were paused; zero if not paused
+    /// @param notice the reason why an image for a failover is missing; empty if all images are present
+    /// @param isEmpty whether the round found no file in any volume
     public record RoundDone(
             String standby, long round, Duration capturedAfter, Duration pause, String notice, boolean isEmpty)
             implements OrderStatus {
@@ -117,26 +122,28 @@ public record VolumeReports(
             notice = truncate(notice);
         }
 
+        /// Returns a copy with a different explanation of a missing failover image.
         public RoundDone withNotice(String next) {
             return new RoundDone(standby, round, capturedAfter, pause, next, isEmpty);
         }
     }
 
-    /// A round has failed, and the standby is as it was. The leader orders the next one.
+    /// Reports that a replication round has failed and left the standby unchanged. The leader schedules the next
+    /// round.
     ///
-    /// @param isFull whether the standby's node lacks room
+    /// @param isFull whether the standby's node lacks disk space
     public record RoundFailed(String standby, long round, String reason, boolean isFull) implements OrderStatus {
         public RoundFailed {
             reason = reason.isBlank() ? "the node gave no reason" : truncate(reason);
         }
     }
 
-    /// The node has no whole copy of this standby: not yet, or no longer.
+    /// Reports that the node has no complete copy of this standby, either not yet or no longer.
     public record NoStandby(String standby) implements OrderStatus {}
 
-    /// A backup is made, or has passed its check.
+    /// Reports that a backup has completed, or has passed verification.
     ///
-    /// @param sizeBytes the size of its files; empty for a check
+    /// @param sizeBytes the size of the backed-up files; empty for a verification
     public record Saved(String run, String snapshot, String warning, Optional<Long> sizeBytes) implements OrderStatus {
         public Saved {
             snapshot = truncate(snapshot);
@@ -144,7 +151,9 @@ public record VolumeReports(
         }
     }
 
-    /// @param work the id of a transfer or a backup
+    /// Reports that a transfer or backup has failed, with the reason.
+    ///
+    /// @param work the ID of the transfer or backup
     public record Failed(String work, String why) implements OrderStatus {
         public Failed {
             why = why.isBlank() ? "the node gave no reason" : truncate(why);

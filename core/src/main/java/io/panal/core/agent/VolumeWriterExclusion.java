@@ -6,21 +6,23 @@ import java.util.Collection;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Decides whether a task must wait for another one on its node before it starts to write to a pinned volume.
+/// Decides whether a task must wait for another task on the node to stop before writing to a pinned volume.
 ///
-/// The leader cannot see to this alone: a node that returns, and a service that is removed and created again, get
-/// the orders to stop the old task and to start the new one at the same time.
+/// The leader cannot enforce this alone: when a node reconnects, or a service is removed and recreated, the orders
+/// to stop the old task and to start the new task arrive together.
 final class VolumeWriterExclusion {
     private VolumeWriterExclusion() {}
 
+    /// Returns whether a task writes to a pinned volume that a conflicting local task may still be using.
     static boolean mustWait(Assignment order, Collection<LocalTask> localTasks) {
         return order.volumes().stream().anyMatch(Assignment.Claim::isWritable)
                 && localTasks.stream().anyMatch(other -> other.hasProcess() && mustStopBefore(other.order(), order));
     }
 
-    /// Tasks of different services may share a volume while both are wanted.
+    /// Returns whether another task must stop before the ordered task may start. Tasks of different services may
+    /// share a volume while both are desired.
     ///
-    /// @param other empty if the orders no longer contain it, so that its mounts are unknown
+    /// @param other the other task; empty if no longer in the orders, so that the mounts are unknown
     private static boolean mustStopBefore(Optional<Assignment> other, Assignment order) {
         if (other.isEmpty()) {
             return true;

@@ -1,9 +1,8 @@
-/// A node's agent: receives orders from the leader and results from the host, and decides what the host does next.
-/// Start at [Agent]. This package also contains the messages between the leader and the nodes: [Downward] and
-/// [Upward].
+/// The agent of a node: receives orders (the desired state) from the leader and results from the host, and decides
+/// the host's next actions. Start at [Agent]. This package also contains the messages between the leader and the
+/// nodes: [Downward] and [Upward].
 ///
-/// **Invariant:** the agent can receive the same orders twice without harm, and ignores orders that are older than
-/// the present ones.
+/// **Invariant:** applying orders is idempotent, and orders older than the current generation are ignored.
 @NullMarked
 package io.panal.core.agent;
 

@@ -33,7 +33,8 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Converts the state's objects to the Engine API's format (API 1.41 of Docker 20.10, including `insertDefaults`).
+/// Serializes the cluster's objects in the Engine API's JSON format (API 1.41 of Docker 20.10, including
+/// `insertDefaults`).
 public final class ApiJson {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
@@ -49,7 +50,9 @@ public final class ApiJson {
         return node;
     }
 
-    /// @param insertDefaults whether to replace missing values by their defaults
+    /// Serializes a service for the list and inspect responses.
+    ///
+    /// @param insertDefaults whether to fill in defaults for missing values (`insertDefaults`)
     static ObjectNode service(View view, Service service, boolean insertDefaults) {
         ObjectNode node = metadataJson(service);
         node.set("Spec", insertDefaults ? ServiceSpecJson.withDefaults(service.spec()) : Codec.JSON.tree(service.spec()));
@@ -89,8 +92,8 @@ public final class ApiJson {
         return node;
     }
 
-    /// The numbers for `service ls`. Tasks on an unreachable node count with their last reported state, as in
-    /// swarmkit, unless they are pinned to it.
+    /// Returns the running, desired and completed task counts for `service ls`. Tasks on an unreachable node count
+    /// with the last reported state, as in swarmkit, unless pinned to that node.
     static ObjectNode serviceStatus(View view, Service service) {
         Slots.Count count = view.countOf(service.id());
         ObjectNode node = JSON.objectNode();
@@ -106,7 +109,8 @@ public final class ApiJson {
         return node;
     }
 
-    /// Nothing replaces a pinned task whose node is down, so `1/1` would hide that the service is gone.
+    /// Counts the tasks of a service with pinned volumes that were last reported running on a node that is down.
+    /// Such a task is not replaced, so `1/1` would hide the outage.
     private static long countPinnedTasksOnDownNodes(View view, Service service) {
         if (VolumeUse.of(service, service.spec().taskTemplate(), 1).stream().noneMatch(VolumeUse::isPinned)) {
             return 0;
@@ -142,7 +146,7 @@ public final class ApiJson {
         };
     }
 
-    /// The task's name: `web.1.ID`, or `web.NODE.ID` for a global service.
+    /// Returns a task's name: `web.1.ID`, or `web.NODE.ID` for a global service.
     public static String taskName(View view, Task task) {
         String service = view.services()
                 .find(task.serviceId())
@@ -155,7 +159,8 @@ public final class ApiJson {
         return task(view, task, new LinkedHashMap<>());
     }
 
-    /// Why tasks still run on a drained node, by their ids. The stock client shows only a task's error.
+    /// Returns the reasons why a service's tasks still run on a drained node, by task ID. The reason becomes the
+    /// task's error, because the stock client shows nothing else.
     private static ObjectNode drainWaitsByTask(View view, Id<Service> service) {
         ObjectNode node = JSON.objectNode();
         view.services().find(service).stream()
@@ -166,7 +171,8 @@ public final class ApiJson {
         return node;
     }
 
-    /// Converts the common parts of a service's tasks only once, because clients ask often.
+    /// Serializes tasks lazily. The parts that a service's tasks share are converted only once, because clients
+    /// poll often.
     static Stream<ObjectNode> tasks(View view, Stream<Task> tasks) {
         Map<Id<?>, ObjectNode> shared = new LinkedHashMap<>();
         return tasks.map(task -> task(view, task, shared));
@@ -303,8 +309,10 @@ public final class ApiJson {
         return node;
     }
 
-    /// Docker has no `Membership` and `Conditions`, so they appear only on a node that needs attention.
-    /// `node inspect --pretty` prints the status's message.
+    /// Adds Panal's `Membership` and `Conditions` fields to a node's JSON. Docker lacks these fields, so only a
+    /// node that needs attention has them.
+    ///
+    /// Also sets the status message, which `node inspect --pretty` prints.
     private static void addMembership(ObjectNode node, Node stored) {
         if (!stored.conditions().isEmpty()) {
             node.set("Conditions", Codec.JSON.tree(stored.conditions()));
@@ -325,7 +333,7 @@ public final class ApiJson {
         }
     }
 
-    /// A network of the swarm for `GET /networks`. The host adds the containers that are attached on it.
+    /// Serializes a swarm network for `GET /networks`. The host adds the locally attached containers.
     public static ObjectNode network(Network network) {
         Network.NetworkSpec spec = network.spec();
         ObjectNode node = JSON.objectNode();
@@ -377,7 +385,7 @@ public final class ApiJson {
         return node;
     }
 
-    /// The swarm as `info` shows it, and `GET /swarm` with the join tokens.
+    /// Serializes the swarm without join tokens, as `docker info` shows the swarm. `GET /swarm` adds the tokens.
     public static ObjectNode cluster(Cluster cluster) {
         ObjectNode node = metadataJson(cluster);
         ObjectNode spec = (ObjectNode) Codec.JSON.tree(cluster.spec());
@@ -415,7 +423,8 @@ public final class ApiJson {
         return Codec.JSON.tree(Map.of(name, value));
     }
 
-    /// A rejected task has never run, so it has not crashed.
+    /// Returns whether the latest ended task in the same slot was rejected. A rejected task never ran, and so does
+    /// not indicate a crash loop.
     private static boolean followsRejection(View view, Task task) {
         return view.tasksIn(task.serviceId(), task.origin().slot(), task.isGlobal() ? task.slotName() : "").stream()
                 .filter(Task::isEnded)

@@ -1,6 +1,7 @@
 package io.panal.core.api;
 
-/// Ends a request that cannot be answered as asked. [ClusterApi#handle] converts it to an error response.
+/// Aborts an API request with an HTTP error status and message. [ClusterApi#handle] converts this exception to an
+/// error response.
 public final class ApiRefusal extends RuntimeException {
     private static final long serialVersionUID = 1;
     private final int status;
@@ -10,33 +11,38 @@ public final class ApiRefusal extends RuntimeException {
         this(status, "", message);
     }
 
-    /// @param code the status code of gRPC, which swarmkit puts before its reason; empty for none
+    /// Creates an API error, optionally in swarmkit's `rpc error` format.
+    ///
+    /// @param code the gRPC status code that swarmkit puts before the reason; empty for a plain message
     ApiRefusal(int status, String code, String reason) {
         super(code.isEmpty() ? reason : "rpc error: code = %s desc = %s".formatted(code, reason));
         this.reason = reason;
         this.status = status;
     }
 
-    /// An invalid argument, in swarmkit's format.
+    /// Returns a 400 error in swarmkit's `InvalidArgument` format.
     public static ApiRefusal invalid(String message) {
         return new ApiRefusal(400, "InvalidArgument", message);
     }
 
-    /// @param kind service, node, task, network, secret or config
+    /// Returns a 404 error for an object that does not exist.
+    ///
+    /// @param kind the object kind: service, node, task, network, secret or config
     static ApiRefusal notFound(String kind, String name) {
         return new ApiRefusal(404, "%s %s not found".formatted(kind, name));
     }
 
+    /// Returns the error message without the gRPC prefix.
     String reason() {
         return reason;
     }
 
-    /// The HTTP status.
+    /// Returns the HTTP status code of the error response.
     public int status() {
         return status;
     }
 
-    /// The error message for the user.
+    /// Returns the full error message for the user, including any gRPC prefix.
     public String message() {
         return String.valueOf(getMessage());
     }

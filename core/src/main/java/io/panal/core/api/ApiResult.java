@@ -11,12 +11,12 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
-/// The result of a request.
+/// The outcome of handling an API request: a response, a command for the leader, or a referral to the host.
 public sealed interface ApiResult {
-    /// The response is ready.
+    /// A complete HTTP response that is ready to send.
     ///
-    /// @param status the HTTP status
-    /// @param body empty for a response without a body
+    /// @param status the HTTP status code
+    /// @param body the JSON body; empty for a response without a body
     record HttpResult(int status, Optional<JsonNode> body) implements ApiResult {
         static HttpResult json(int status, Object value) {
             return new HttpResult(status, Optional.of(Codec.JSON.tree(value)));
@@ -26,33 +26,34 @@ public sealed interface ApiResult {
             return new HttpResult(status, Optional.empty());
         }
 
-        /// An error response in Docker's format.
+        /// Returns an error response in Docker's format, `{"message": ...}`.
         public static HttpResult error(int status, String message) {
             return json(status, Map.of("message", message));
         }
     }
 
-    /// The response is a JSON array, with status 200. Each element is created when it is read, so that a list of a
-    /// million tasks needs no more memory than one of ten.
+    /// A 200 response with a JSON array whose elements are created lazily, so that listing a million tasks needs
+    /// no more memory than listing ten.
     ///
-    /// @param elements can be read once
+    /// @param elements the array's elements, which can be consumed only once
     record StreamedList(Stream<? extends JsonNode> elements) implements ApiResult {
-        /// The whole response at once.
+        /// Consumes the stream, and returns the whole array as a buffered response.
         public HttpResult collect() {
             return HttpResult.json(200, elements.toList());
         }
     }
 
-    /// The response takes so much processor time that a node computes one at a time.
+    /// A deferred response that takes so much CPU time that a node computes such responses sequentially.
     ///
-    /// @param response gets the present time
+    /// @param response the function that computes the response from the current time
     record Costly(Function<Instant, HttpResult> response) implements ApiResult {}
 
-    /// The leader must carry out a command. [#toHttpResult] converts its answer to a response.
+    /// A command that the leader must execute before the client gets a response; see [#toHttpResult].
     ///
-    /// @param done creates the response after the command is committed
+    /// @param done the callback that builds the response after the command is committed
     record Submit(Command command, Function<Response.Done, HttpResult> done) implements ApiResult {
-        /// Converts a command's answer to a response. This is the only place that does so.
+        /// Maps the leader's response to the command to an HTTP response. This is the only place with that
+        /// mapping.
         public HttpResult toHttpResult(Response response) {
             return switch (response) {
                 case Response.Done committed -> done.apply(committed);
@@ -69,6 +70,6 @@ public sealed interface ApiResult {
         }
     }
 
-    /// The request is not for the cluster, but for the host.
+    /// Indicates that the host's API must handle the request instead of the cluster's API.
     record ForHost() implements ApiResult {}
 }

@@ -2,11 +2,11 @@ package io.panal.core.api;
 
 import tools.jackson.databind.JsonNode;
 
-/// Recognizes fields without effect. Clients send most fields with such values.
+/// Detects JSON fields with empty or zero values, which have no effect. Clients send most fields with such values.
 public final class BlankFields {
     private BlankFields() {}
 
-    /// Whether a value is null, empty, false, zero, or an object with only such values.
+    /// Returns whether a JSON value is null, empty, false, zero, or an object with only such values.
     public static boolean isBlank(JsonNode value) {
         return switch (value.getNodeType()) {
             case NULL, MISSING -> true;

@@ -4,18 +4,18 @@ import io.panal.core.codec.Codec;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Reads the bodies of requests.
+/// Parses and validates the JSON bodies of API requests.
 final class Bodies {
     private Bodies() {}
 
-    /// Reads the body as a JSON object that matches the record.
+    /// Parses a request's body as a JSON object that matches a record type.
     ///
-    /// @throws ApiRefusal 400 if it is not JSON or does not match
+    /// @throws ApiRefusal 400 if the body is not JSON or does not match
     static ObjectNode parseObject(ApiRequest request, Class<? extends Record> type) {
         return parseWithWarnings(request, type).tree();
     }
 
-    /// Like [#parseObject], for requests whose answers have warnings.
+    /// Parses a request's body like [#parseObject], and also returns the warnings about ignored fields.
     static JsonShape.ValidatedBody parseWithWarnings(ApiRequest request, Class<? extends Record> type) {
         if (request.body().isBlank()) {
             throw new ApiRefusal(400, "got EOF while reading request body");
@@ -23,7 +23,9 @@ final class Bodies {
         return parseWithWarnings(request.body(), type, "");
     }
 
-    /// Converts a JSON tree to a record.
+    /// Deserializes a JSON tree into a record.
+    ///
+    /// @throws ApiRefusal 400 if a value is invalid
     static <T> T bind(JsonNode tree, Class<T> type) {
         try {
             return Codec.JSON.bind(tree, type);
@@ -32,7 +34,9 @@ final class Bodies {
         }
     }
 
-    /// The parameter `version`: the version of the object on which an update is based.
+    /// Parses the `version` query parameter: the object version on which an update is based.
+    ///
+    /// @throws ApiRefusal 400 if the parameter is missing or not a number
     static long parseVersion(ApiRequest request, String kind) {
         String text = request.query().text("version");
         if (text.isEmpty() || text.length() > 18 || !text.chars().allMatch(c -> c >= '0' && c <= '9')) {
@@ -44,7 +48,10 @@ final class Bodies {
         return Long.parseLong(text);
     }
 
-    /// @param prefix begins the message about a syntax error
+    /// Parses a JSON string, validates the fields against a record type, and collects warnings about ignored
+    /// fields.
+    ///
+    /// @param prefix the prefix of the message for a syntax error
     static JsonShape.ValidatedBody parseWithWarnings(String text, Class<? extends Record> type, String prefix) {
         SyntaxErrors.find(text).ifPresent(wrong -> {
             throw new ApiRefusal(400, prefix + wrong);

@@ -16,14 +16,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
-/// What a command changes, for the audit log: names, and never values.
+/// A summary of a command for the audit log: the names of the changed fields, never the values.
 ///
-/// @param object its name, if the command creates it; otherwise empty
-/// @param fields paths such as `TaskTemplate.ContainerSpec.Image`
+/// @param object the object's name if the command creates the object; otherwise empty
+/// @param fields the changed paths, such as `TaskTemplate.ContainerSpec.Image`
 public record ChangedFields(String object, String stack, List<String> fields) {
-    /// Users choose the keys of these, so a key is a value too.
+    /// Matches the paths of maps whose keys users choose. Such keys are user data too, and are not logged.
     private static final Pattern USER_KEYED_MAPS = Pattern.compile(".*(Labels|Options|Sysctls|DriverOpts|CredentialSpec)");
 
+    /// Summarizes a command by comparing the requested spec with the stored spec in the state before the command.
     public static ChangedFields of(Command command, View view) {
         return switch (command) {
             case Command.CreateService create ->

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Answers requests about the cluster from its state, or converts them to commands for the leader.
+/// Responds to cluster API requests from the cluster state, or converts the requests to commands for the leader.
 public final class ClusterApi {
     private static final List<Operation> CLUSTER_OPERATIONS = Stream.of(Operation.values())
             .filter(operation ->
@@ -25,24 +25,31 @@ public final class ClusterApi {
     private final Supplier<String> idGenerator;
     private final KeyMaker keys;
 
-    /// @param idGenerator returns a new id: 25 characters of base 36 from an unpredictable source
+    /// Creates the API with its sources of IDs and keys.
+    ///
+    /// @param idGenerator the supplier of new, unpredictable IDs: 25 characters of base 36
     public ClusterApi(Supplier<String> idGenerator, KeyMaker keys) {
         this.idGenerator = idGenerator;
         this.keys = keys;
     }
 
-    /// Whether the request asks for a new object, so that it cannot succeed without a commit.
+    /// Returns whether a request creates an object, and so cannot succeed without a Raft commit.
     public static boolean isCreation(ApiRequest request) {
         return request.method().equals("POST") && request.path().endsWith("/create");
     }
 
-    /// @param view the state, at least as new as everything that the client has seen
+    /// Handles an administrator's request, without any visibility filter.
+    ///
+    /// @param view the cluster state, at least as new as any state that the client has seen
     /// @param standing this node's role in the swarm
     public ApiResult handle(ApiRequest request, View view, SwarmStanding standing) {
         return handle(request, view, standing, Optional.empty());
     }
 
-    /// @param visibility the visibility of a user who is no administrator
+    /// Routes a request to its handler, and converts validation failures to error responses. Cluster routes yield
+    /// 503 unless this node is a manager.
+    ///
+    /// @param visibility the filter for a non-admin user; empty for an administrator
     public ApiResult handle(ApiRequest request, View view, SwarmStanding standing, Optional<Visibility> visibility) {
         String requestLine = request.method() + " " + request.path();
         Optional<Operation> operation = CLUSTER_OPERATIONS.stream()
@@ -159,6 +166,7 @@ public final class ClusterApi {
         };
     }
 
+    /// Submits a command whose success yields 204 without a body.
     private static ApiResult submitWithNoContent(Command command) {
         return new ApiResult.Submit(command, _ -> HttpResult.empty(204));
     }

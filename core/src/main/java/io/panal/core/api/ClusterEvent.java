@@ -5,15 +5,15 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// An event of the swarm, as `docker events` shows it.
+/// A swarm event for `docker events`.
 ///
-/// @param type node, service, network, secret, config or task
-/// @param action create, update or remove
+/// @param type the object kind: node, service, network, secret, config or task
+/// @param action the action: create, update or remove
 /// @param attributes the object's name, and the old and new values of changed fields (`.old`, `.new`)
-/// @param stack that its object belongs to; empty if none
+/// @param stack the object's stack; empty if none
 public record ClusterEvent(
         String type, String action, String id, Map<String, String> attributes, Instant at, String stack) {
-    /// Copies the attributes.
+    /// Stores a sorted, immutable copy of the attributes.
     public ClusterEvent {
         attributes = Collections.unmodifiableMap(new TreeMap<>(attributes));
     }

@@ -29,13 +29,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Finds the events in a batch. Docker reports no events about tasks, so clients get them only if they filter by
-/// their type.
+/// Derives the events for `docker events` from a committed batch of changes. Docker has no task events, so clients
+/// receive task events only when filtering by that type.
 public final class ClusterEvents {
     private ClusterEvents() {}
 
+    /// Returns a batch's events for all objects except tasks, in the order of the changes.
+    ///
     /// @param before the state before the batch
-    /// @return the events, in the order of the changes
     public static List<ClusterEvent> of(View before, Batch batch) {
         List<ClusterEvent> events = new ArrayList<>();
         Map<String, Stored<?>> previous = new TreeMap<>();
@@ -65,8 +66,8 @@ public final class ClusterEvents {
         return events;
     }
 
-    /// Events about tasks, with their service, their state, and their node if they have one. If a batch changes a
-    /// task several times, there is one event with the last state.
+    /// Returns a batch's task events, each with the service, the state and any node. Several changes to a task
+    /// yield a single event with the last state.
     ///
     /// @param before the state before the batch
     public static List<ClusterEvent> ofTasks(View before, Batch batch) {
@@ -103,12 +104,14 @@ public final class ClusterEvents {
         return new ClusterEvent(Kind.TASK.name(), action, task.id().value(), attributes, batch.at(), stack);
     }
 
-    /// A network counts as removed when its user removes it, even if tasks are still stopping on it.
+    /// Returns the event action for a stored object: create, update or remove. A network counts as removed as soon
+    /// as the user requests the removal, even while tasks are still stopping.
     private static String action(Stored<?> object, Optional<Stored<?>> old) {
         boolean isRemoved = object instanceof Network network && network.departing();
         return isRemoved ? "remove" : old.isPresent() ? "update" : "create";
     }
 
+    /// Records an object's latest version within the batch, and returns the previous version, if any.
     private static Optional<Stored<?>> replaceVersion(Map<String, Stored<?>> previous, View before, Stored<?> object) {
         Kind<?> kind = Kind.of(object);
         Optional<Stored<?>> old = takePreviousVersion(previous, before, kind, object.id().value());
@@ -116,6 +119,8 @@ public final class ClusterEvents {
         return old;
     }
 
+    /// Removes and returns an object's latest version within the batch, falling back to the state before the
+    /// batch.
     private static Optional<Stored<?>> takePreviousVersion(Map<String, Stored<?>> previous, View before, Kind<?> kind, String id) {
         Stored<?> changed = previous.remove(kind.name() + "/" + id);
         return changed != null ? Optional.of(changed) : find(before, kind, id);
@@ -125,7 +130,7 @@ public final class ClusterEvents {
         return before.table(kind).find(new Id<>(id)).map(object -> object);
     }
 
-    /// The event's attributes; empty if there is no event.
+    /// Returns the attributes of the event for a changed object; empty if the change causes no event.
     private static Optional<Map<String, String>> eventAttributes(Stored<?> object, Optional<Stored<?>> old) {
         Map<String, String> attributes = new TreeMap<>();
         switch (object) {
@@ -153,7 +158,8 @@ public final class ClusterEvents {
         return Optional.of(attributes);
     }
 
-    /// There is no event if only the network's keys have changed.
+    /// Returns whether a network has no change that warrants an event; a rotation of encryption keys does not
+    /// count.
     private static boolean isUnchanged(Network old, Network network) {
         return old.spec().equals(network.spec())
                 && old.allocation().equals(network.allocation())

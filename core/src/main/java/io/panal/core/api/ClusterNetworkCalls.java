@@ -18,7 +18,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/// `/networks`, for networks of the swarm.
+/// Handles the `/networks` routes for swarm-scoped networks.
 public final class ClusterNetworkCalls {
     private static final List<String> FILTERS =
             List.of("dangling", "driver", "id", "label", "name", "scope", "type", "idOrName");
@@ -36,13 +36,13 @@ public final class ClusterNetworkCalls {
                 .filter(network -> matchesFilters(network, filters)));
     }
 
-    /// Whether lists contain the network. They contain neither representatives of the nodes' own networks nor
-    /// removed networks.
+    /// Returns whether a network appears in listings, which omit removed networks and the placeholders for the
+    /// nodes' predefined networks.
     public static boolean isListed(Network network) {
         return !network.isPredefined() && !network.departing();
     }
 
-    /// Whether a list with these filters contains the network. Only checks the filter `dangling`.
+    /// Returns whether a network appears in a filtered listing. Only the `dangling` filter is evaluated.
     public static boolean isListed(Network network, View view, Filters filters) {
         return isListed(network) && (filters.all("dangling").isEmpty() || matchesDangling(filters, !isUsed(network, view)));
     }
@@ -56,15 +56,17 @@ public final class ClusterNetworkCalls {
                                 service -> Attachments.desiredBy(service, view).contains(network.id()));
     }
 
-    /// Whether the filter `dangling` allows a network that is unused, or in use.
+    /// Returns whether a network passes the `dangling` filter.
+    ///
+    /// @param dangling whether the network is unused
     public static boolean matchesDangling(Filters filters, boolean dangling) {
         List<String> filterValues = filters.all("dangling");
         return filterValues.isEmpty() || dangling == TRUE_VALUES.contains(filterValues.getFirst());
     }
 
-    /// The filters of `GET /networks`.
+    /// Parses and validates the filters of `GET /networks`.
     ///
-    /// @throws ApiRefusal for an invalid value, because otherwise the list would just be empty
+    /// @throws ApiRefusal for an invalid value, which would otherwise just yield an empty list
     public static Filters parseFilters(Query query) {
         Filters filters = Filters.of(query, FILTERS);
         for (String type : filters.all("type")) {
@@ -80,7 +82,7 @@ public final class ClusterNetworkCalls {
         return filters;
     }
 
-    /// Whether a network, in the API's format, matches the filters.
+    /// Returns whether a network in the API's JSON format matches all filters except `dangling`.
     public static boolean matchesFilters(ObjectNode network, Filters filters) {
         String name = network.path("Name").asString("");
         boolean builtIn = List.of("bridge", "host", "none").contains(name);
@@ -100,15 +102,16 @@ public final class ClusterNetworkCalls {
         return labels;
     }
 
-    /// Only overlay networks belong to the swarm. The client requests one by the driver or the scope.
+    /// Returns whether a create request is for a swarm network, which a client selects by the driver `overlay` or
+    /// the scope `swarm`.
     static boolean isForSwarm(ObjectNode tree) {
         return tree.path("Driver").asString("").equals("overlay")
                 || tree.path("Scope").asString("").equals("swarm");
     }
 
-    /// Returns the warnings about options.
+    /// Validates driver options, and returns the warnings for the client.
     ///
-    /// @throws ApiRefusal for an option that Docker honours and Panal does not
+    /// @throws ApiRefusal for an option that Docker supports and Panal does not
     static List<String> validateOptions(OptionKeys keys, Map<String, String> options) {
         Optional<String> refusal = keys.refusal(options);
         if (refusal.isPresent()) {

@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Responds to `GET /panal/events` with the decisions that the caller may see, oldest first.
+/// Responds to `GET /panal/events` with the leader's decisions that the caller may see, oldest first.
 final class DecisionCalls {
-    /// Has the fields of one event in the response; docs/reference/events.md describes them.
+    /// An element of the response to `GET /panal/events`; docs/reference/events.md describes the fields.
     record EventJson(
             Instant time,
             Instant firstTime,
@@ -47,7 +47,8 @@ final class DecisionCalls {
         return new ApiResult.StreamedList(newestFirst.reversed().stream().map(Codec.JSON::tree));
     }
 
-    /// Selects the entries of the requested stack, or of all. A hidden stack is refused like an unknown one.
+    /// Returns the decisions that the user may see, for the requested stack or for all stacks. A hidden stack
+    /// yields the same 404 as an unknown stack.
     private static List<DecisionEntry> selectVisible(RequestContext context) {
         String stack = context.query().text("stack");
         List<DecisionEntry> entries = context.view().decisions().entries().stream()

@@ -7,16 +7,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Checks the external CAs of a request; each method throws [ApiRefusal] for what the swarm would not use.
+/// Validates the external CAs in a swarm spec. Each method throws [ApiRefusal] for settings that the swarm would
+/// not use.
 public final class ExternalCas {
-    /// They share the time that a node waits for its certificate.
+    /// Limits the number of external CAs, because all servers share the time that a node waits for a certificate.
     private static final int SERVERS_MAX = 8;
 
     private static final String PEM_BEGIN = "-----BEGIN";
 
     private ExternalCas() {}
 
-    /// Returns the root certificate of a new swarm's external CA; empty if the swarm signs certificates itself.
+    /// Validates a new swarm's CA settings, and returns the external CA's root certificate; empty if the swarm
+    /// signs certificates itself.
     public static Optional<String> initialRootCertificate(Cluster.ClusterSpec spec, SigningCa signingCa) {
         signingCa.check(spec);
         List<ExternalCa> externals = spec.caConfig().externalCas();
@@ -59,9 +61,9 @@ public final class ExternalCas {
         }
     }
 
-    /// Returns the settings to store, in which each external CA names its root.
+    /// Returns the swarm spec to store, in which each external CA names its root certificate.
     ///
-    /// Asks only servers that change, so that users can change other settings while the CA is down.
+    /// Only changed servers are tested, so that users can change other settings while the CA is down.
     static Cluster.ClusterSpec resolveAndValidate(
             Cluster cluster, Cluster.ClusterSpec spec, Optional<Cluster.Rotation> rotation, KeyMaker keys) {
         Cluster.RootCa next = rotation.map(cluster.authority()::startRotation).orElse(cluster.authority());
@@ -86,7 +88,9 @@ public final class ExternalCas {
                 "the signing CA cert needs its key or an external CA that signs with it: use docker swarm ca --rotate --ca-cert FILE with --ca-key or --external-ca");
     }
 
-    /// Clients send back the servers that they have read, so those of a cancelled rotation are no error.
+    /// Assigns each requested external CA the matching swarm root, and rejects a new CA with an unknown root.
+    ///
+    /// Clients send back the stored servers, so the servers of a cancelled rotation are dropped without an error.
     private static List<ExternalCa> assignRoots(
             List<ExternalCa> requested, List<ExternalCa> previous, Cluster.RootCa ca) {
         var matched = new ArrayList<ExternalCa>();
@@ -115,7 +119,8 @@ public final class ExternalCas {
         return normalizePem(certificate).equals(normalizePem(other));
     }
 
-    /// PEM files may begin with a description, and differ in their line ends.
+    /// Strips any leading description and all whitespace from a PEM string, so that certificates compare equal
+    /// despite different line endings.
     private static String normalizePem(String pem) {
         return pem.substring(Math.max(0, pem.indexOf(PEM_BEGIN))).replaceAll("\\s", "");
     }

@@ -12,14 +12,14 @@ import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Prepares a client's JSON for code that looks up fields by name, because clients write names in any case.
+/// Normalizes a client's JSON for lookups by field name, because clients may write names in any letter case.
 public final class FieldNames {
     private static final ObjectReader SCALAR_READER =
             Codec.JSON.reader().without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
     private FieldNames() {}
 
-    /// Parses a body in which [SyntaxErrors] has found nothing. Repeated fields count as in [#mergeField].
+    /// Parses a body that has passed [SyntaxErrors]. Duplicate fields are merged as in [#mergeField].
     ///
     /// @throws ApiRefusal 400 if a value exceeds the parser's limits
     public static JsonNode parse(String text) {
@@ -50,8 +50,8 @@ public final class FieldNames {
         return object;
     }
 
-    /// Sets a field that the object may have already, as Go does: two objects are joined, and `null` leaves a text,
-    /// number or boolean as it is. So a second `HostConfig` does not lift the limits of the first.
+    /// Sets a possibly duplicate field as Go does: two objects are merged, and `null` leaves a string, number or
+    /// boolean unchanged. So a second `HostConfig` does not lift the limits of the first.
     static void mergeField(ObjectNode object, String name, JsonNode later) {
         JsonNode earlier = object.path(name);
         if (earlier instanceof ObjectNode joined && later.isObject()) {
@@ -61,14 +61,15 @@ public final class FieldNames {
         }
     }
 
-    /// Returns the tree with the record's spelling of names, at every depth. Unknown fields stay in it.
+    /// Returns the tree with all field names, at every depth, spelled as in the record. Unknown fields are kept.
     ///
-    /// @throws ApiRefusal 400 if it does not match the record
+    /// @throws ApiRefusal 400 if the tree does not match the record
     public static ObjectNode normalize(JsonNode tree, Class<? extends Record> type) {
         return JsonShape.validate(tree, type).tree();
     }
 
-    /// Returns an object whose own fields are found by their names in any case; empty if the tree is no object.
+    /// Returns a copy of a JSON object whose top-level fields are looked up case-insensitively; empty if the tree
+    /// is not an object.
     public static ObjectNode caseInsensitive(JsonNode tree) {
         var object = new ObjectNode(JsonNodeFactory.instance, new TreeMap<>(String.CASE_INSENSITIVE_ORDER));
         tree.properties().forEach(field -> mergeField(object, field.getKey(), field.getValue()));

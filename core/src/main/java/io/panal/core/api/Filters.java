@@ -12,23 +12,24 @@ import java.util.regex.PatternSyntaxException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.NullNode;
 
-/// The parameter `filters`: an object matches if it matches one of the values for each key.
+/// The parsed `filters` query parameter of a list request. An object passes if, for each key, the object matches
+/// any of the values.
 ///
-/// @param values the values, in the order of the request; a missing key matches every object
+/// @param values the values by key, in request order; a missing key matches every object
 public record Filters(Map<String, List<String>> values) {
     private static final int SIMPLE_QUANTIFIERS_MAX = 2;
 
-    /// Matches every object.
+    /// The empty filter, which matches every object.
     public static final Filters NONE = new Filters(new TreeMap<>());
 
-    /// Copies the values.
+    /// Stores a copy of the map, sorted by key.
     public Filters {
         values = new TreeMap<>(values);
     }
 
-    /// Reads `{"name": {"web": true}}`, or `{"name": ["web"]}` from old clients.
+    /// Parses the `filters` parameter: `{"name": {"web": true}}`, or `{"name": ["web"]}` from old clients.
     ///
-    /// @throws ApiRefusal if the text is not JSON, or contains a key that is not accepted
+    /// @throws ApiRefusal if the value is not JSON, or contains a key that is not accepted
     public static Filters of(Query query, List<String> accepted) {
         Filters filters = of(query);
         for (String key : filters.values().keySet()) {
@@ -39,9 +40,10 @@ public record Filters(Map<String, List<String>> values) {
         return filters;
     }
 
-    /// Reads filters with any keys, for requests in which Docker passes over those that it does not know.
+    /// Parses the `filters` parameter without restricting the keys, for routes on which Docker ignores unknown
+    /// keys.
     ///
-    /// @throws ApiRefusal if the text is not JSON
+    /// @throws ApiRefusal if the value is not JSON
     public static Filters of(Query query) {
         String text = query.text("filters");
         if (text.isBlank()) {
@@ -54,7 +56,7 @@ public record Filters(Map<String, List<String>> values) {
         return new Filters(values);
     }
 
-    /// The error message gives no details, as in Docker.
+    /// Parses the filters' JSON and validates the structure. As in Docker, the error message gives no details.
     private static JsonNode parseJson(String text) {
         JsonNode parsed = SyntaxErrors.find(text).isPresent()
                 ? NullNode.getInstance()
@@ -71,6 +73,7 @@ public record Filters(Map<String, List<String>> values) {
                 || (requested.isArray() && requested.valueStream().allMatch(JsonNode::isString));
     }
 
+    /// Returns a filter's values: the elements of an array, or the keys of an object whose values are true.
     private static List<String> enabledValues(JsonNode node) {
         List<String> requested = new ArrayList<>();
         if (node.isArray()) {
@@ -84,14 +87,14 @@ public record Filters(Map<String, List<String>> values) {
         return requested;
     }
 
-    /// The values of a key; none if the key is missing.
+    /// Returns the requested values for a filter key; an empty list if the key is absent.
     public List<String> all(String key) {
         return values.getOrDefault(key, List.of());
     }
 
-    /// The value of a key that is true or false; empty if the key is missing.
+    /// Returns the value of a boolean filter; empty if the key is absent.
     ///
-    /// @throws ApiRefusal if it is neither, or both
+    /// @throws ApiRefusal if the values include neither true nor false, or both
     public Optional<Boolean> flag(String key) {
         boolean isTrue = all(key).contains("true") || all(key).contains("1");
         boolean isFalse = all(key).contains("false") || all(key).contains("0");
@@ -101,25 +104,26 @@ public record Filters(Map<String, List<String>> values) {
         return all(key).isEmpty() ? Optional.empty() : Optional.of(isTrue);
     }
 
-    /// Whether one of the key's values equals `text`.
+    /// Returns whether `text` equals any value of the filter key, or the key is absent.
     public boolean matchesExactly(String key, String text) {
         return all(key).isEmpty() || all(key).contains(text);
     }
 
-    /// Whether `text` begins with one of the key's values, as swarmkit compares ids and names.
+    /// Returns whether `text` begins with any value of the filter key, as swarmkit matches IDs and names; true if
+    /// the key is absent.
     public boolean matchesPrefix(String key, String text) {
         return all(key).isEmpty() || all(key).stream().anyMatch(text::startsWith);
     }
 
-    /// Whether one of the key's values, a regular expression, matches a part of `text`. An invalid expression is
-    /// compared as plain text.
+    /// Returns whether any value of the filter key, as a regular expression, matches part of `text`; true if the
+    /// key is absent. An invalid expression is compared literally.
     public boolean matchesPattern(String key, String text) {
         return all(key).isEmpty()
                 || all(key).stream().anyMatch(requested -> requested.equals(text) || containsMatch(requested, text));
     }
 
-    /// Returns whether the filters that [#matchesPattern] reads take little time on any name: they have no groups
-    /// or counted repetitions, and few other quantifiers.
+    /// Returns whether the `name` and `id` filters are cheap for [#matchesPattern] to evaluate on any name: no
+    /// groups, no counted repetitions, and few other quantifiers.
     public boolean hasOnlySimplePatterns() {
         String patterns = String.join("", all("name")) + String.join("", all("id"));
         return !patterns.contains("(")
@@ -135,7 +139,7 @@ public record Filters(Map<String, List<String>> values) {
         }
     }
 
-    /// Whether the labels contain all of the key's values, `name` or `name=value`.
+    /// Returns whether the labels satisfy all values of the filter key, each written as `name` or `name=value`.
     public boolean matchesLabels(String key, Map<String, String> labels) {
         return all(key).stream().allMatch(requested -> {
             int equals = requested.indexOf('=');

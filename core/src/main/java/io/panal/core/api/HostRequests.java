@@ -14,29 +14,32 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Reads requests for one host. Refuses what Docker honours and Panal does not; warns of what Docker passes over.
+/// Parses the bodies of host-level (non-swarm) API requests. Rejects fields that Docker supports and Panal does
+/// not, and warns about fields that Docker ignores.
 public final class HostRequests {
     private static final String HOST_CONFIG = "HostConfig";
     private static final String NETWORKING_CONFIG = "NetworkingConfig";
     private static final String COMPOSE_PROJECT = "com.docker.compose.project";
 
-    /// @param warnings warnings for the client, about ignored fields
+    /// A request body that was deserialized into a record.
+    ///
+    /// @param warnings the warnings for the client about ignored fields
     public record ParsedBody<T>(T body, List<String> warnings) {}
 
     private HostRequests() {}
 
-    /// Reads a body as a record.
+    /// Parses a JSON body into a record.
     ///
-    /// @param text an empty text counts as `{}`
-    /// @throws ApiRefusal 400 if it is not JSON, a value has the wrong type, or a field is not supported
+    /// @param text the body; an empty string counts as `{}`
+    /// @throws ApiRefusal 400 if the body is not JSON, a value has the wrong type, or a field is not supported
     public static <T extends Record> ParsedBody<T> read(String text, Class<T> type) {
         JsonShape.ValidatedBody read = parseBody(text, type);
         return new ParsedBody<>(Codec.JSON.bind(read.tree(), type), read.warnings());
     }
 
-    /// Reads the body of `POST /containers/create`.
+    /// Parses the body of `POST /containers/create`, adapting the format of older clients.
     ///
-    /// @param minor the minor number of the API's version 1
+    /// @param minor the client's minor API version, such as 44 for 1.44
     /// @throws ApiRefusal see [#read]
     public static ParsedBody<CreateContainer> readContainerCreate(String text, int minor) {
         if (text.isBlank()) {
@@ -64,9 +67,10 @@ public final class HostRequests {
         return new ParsedBody<>(body, warnings);
     }
 
-    /// Panal reads no label of one host's objects. Compose may send some, which are meant for the same file's stack.
+    /// Rejects Panal's labels on a host-level object, where such labels have no effect. Objects from Compose are
+    /// exempt, because the same file may also be deployed as a stack.
     ///
-    /// @throws ApiRefusal 400 for a label of Panal
+    /// @throws ApiRefusal 400 for a Panal label
     public static void checkLabels(Map<String, String> labels) {
         List<LabelError> errors = LabelErrors.of(labels, LabelPlace.OTHER);
         if (!errors.isEmpty() && !labels.containsKey(COMPOSE_PROJECT)) {
@@ -74,9 +78,9 @@ public final class HostRequests {
         }
     }
 
-    /// Reads the body of `POST /containers/X/update`.
+    /// Parses the body of `POST /containers/X/update`.
     ///
-    /// @param minor the minor number of the API's version 1
+    /// @param minor the client's minor API version, such as 44 for 1.44
     /// @throws ApiRefusal see [#read]
     public static ParsedBody<UpdateContainer> readContainerUpdate(String text, int minor) {
         JsonShape.ValidatedBody read = parseBody(text, UpdateContainer.class);
@@ -84,9 +88,9 @@ public final class HostRequests {
         return new ParsedBody<>(Codec.JSON.bind(read.tree(), UpdateContainer.class), read.warnings());
     }
 
-    /// Reads the body of `POST /networks/create` for a network of this host.
+    /// Parses the body of `POST /networks/create` for a network that is local to this host.
     ///
-    /// @param minor the minor number of the API's version 1
+    /// @param minor the client's minor API version, such as 44 for 1.44
     /// @throws ApiRefusal see [#read]
     public static ParsedBody<CreateNetwork> readNetworkCreate(String text, int minor) {
         JsonShape.ValidatedBody read = parseBody(text, CreateNetwork.class);
@@ -96,7 +100,8 @@ public final class HostRequests {
         return new ParsedBody<>(body, read.warnings());
     }
 
-    /// Reads a part of a body that does not come directly from a client, or that was checked before.
+    /// Deserializes part of a body that was already validated, or does not come directly from a client. A value
+    /// that is not an object counts as `{}`.
     public static <T extends Record> T readTrustedPart(JsonNode tree, Class<T> type) {
         return Codec.JSON.bind(tree.isObject() ? tree : JsonNodeFactory.instance.objectNode(), type);
     }

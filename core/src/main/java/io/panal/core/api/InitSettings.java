@@ -13,14 +13,18 @@ import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// The settings of `swarm init`, which change the defaults or, with `--force-new-cluster`, the swarm's own.
+/// The options of `swarm init`, which override the defaults or, with `--force-new-cluster`, the existing swarm's
+/// settings.
 ///
-/// @param spec JSON of a part of the swarm's spec; never store one that [#specifiesCa], as it may contain a key
+/// @param spec a partial swarm spec as JSON; must never be stored if [#specifiesCa], because the JSON may contain
+///     a private key
 /// @param availability the availability of this node; empty for no change
 public record InitSettings(String spec, Optional<Node.Availability> availability) {
     public static final InitSettings NONE = new InitSettings("{}", Optional.empty());
 
-    /// @throws Codec.Malformed if the result is no spec
+    /// Returns a swarm spec with the non-zero values of these settings merged in.
+    ///
+    /// @throws Codec.Malformed if the result is not a valid spec
     public Cluster.ClusterSpec applyTo(Cluster.ClusterSpec base) {
         ObjectNode whole = (ObjectNode) Codec.JSON.tree(base);
         mergeNonZero(whole, parseSpec());
@@ -31,11 +35,13 @@ public record InitSettings(String spec, Optional<Node.Availability> availability
         return Codec.JSON.read(spec.getBytes(StandardCharsets.UTF_8), ObjectNode.class);
     }
 
+    /// Returns the root CA certificate and key from the request; both are empty strings if not specified.
     public SigningCa signingCa() {
         return SigningCa.of(parseSpec());
     }
 
-    /// Whether they say who signs certificates, which only a new swarm can be told in this way.
+    /// Returns whether the settings specify a signing CA or external CAs, which only a new swarm accepts in this
+    /// way.
     public boolean specifiesCa() {
         return !signingCa().equals(new SigningCa("", ""))
                 || !applyTo(Cluster.ClusterSpec.DEFAULT)
@@ -44,7 +50,8 @@ public record InitSettings(String spec, Optional<Node.Availability> availability
                         .isEmpty();
     }
 
-    /// Clients send a spec full of zeros if the user gave no options; only other values count.
+    /// Copies the requested values into a spec recursively, skipping zero values. Clients send a spec full of
+    /// zeros if the user gave no options.
     private static void mergeNonZero(ObjectNode target, ObjectNode requested) {
         requested.properties().forEach(entry -> {
             JsonNode value = entry.getValue();
@@ -56,7 +63,7 @@ public record InitSettings(String spec, Optional<Node.Availability> availability
         });
     }
 
-    /// The commands that apply these settings to an existing swarm; none if it has them.
+    /// Returns the commands that apply these settings to an existing swarm; an empty list if nothing would change.
     public List<Command> commands(View view, Id<Node> self, KeyMaker keys) {
         List<Command> commands = new ArrayList<>();
         Cluster cluster = view.cluster().orElseThrow();

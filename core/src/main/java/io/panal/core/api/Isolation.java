@@ -4,7 +4,7 @@ import io.panal.core.model.ContainerSpec;
 import java.util.Base64;
 import java.util.List;
 
-/// Checks a service's isolation settings, and refuses those that no node supports.
+/// Validates a service's isolation and security settings, and rejects settings that no node supports.
 final class Isolation {
     private static final int OOM_SCORE_ADJ_MAX = 1000;
 

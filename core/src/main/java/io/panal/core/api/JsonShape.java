@@ -25,21 +25,23 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Matches a client's JSON with a record, as Go's `encoding/json` does with a struct: names are not
-/// case-sensitive, unknown fields have no effect, and values of the wrong type or outside the type's range are
-/// refused.
+/// Validates a client's JSON against a record, as Go's `encoding/json` does with a struct: names are
+/// case-insensitive, unknown fields have no effect, and values of the wrong type or out of range are rejected.
 ///
-/// Without these checks, the API would return invalid values to Docker's own clients. A client that cannot read
-/// one value cannot read the whole response.
+/// Without these checks, the API would return invalid values to Docker's clients, and a single unreadable value
+/// makes the whole response unreadable.
 final class JsonShape {
     private static final int WARNINGS_MAX = 20;
     private static final int PATH_CHARACTERS_MAX = 200;
     private static final String IGNORED = " is ignored: ";
 
-    /// @param tree the body with the record's spelling of names; unknown fields stay in it
-    /// @param warnings warnings for the client, about fields that have a value and no effect
+    /// A request body that has been validated against a record type.
+    ///
+    /// @param tree the body with field names spelled as in the record; unknown fields are kept
+    /// @param warnings the warnings for the client about fields that have a value but no effect
     record ValidatedBody(ObjectNode tree, List<String> warnings) {
-        /// Drops the warning about a field of the body that repeats a parameter, which does have an effect.
+        /// Returns a copy without the warning about a body field that merely repeats an effective query
+        /// parameter.
         ValidatedBody withoutWarningFor(String name) {
             return new ValidatedBody(
                     tree,
@@ -49,12 +51,12 @@ final class JsonShape {
         }
     }
 
-    /// The position of a value in a body.
+    /// The position of a value in a request body, for error messages.
     ///
-    /// @param struct the name of the record that contains it
-    /// @param path the field's name and those of the objects around it, joined by dots; empty for the body itself
+    /// @param struct the name of the containing record
+    /// @param path the dotted path of the field; empty for the body itself
     /// @param unsigned whether a number must be at least 0
-    /// @param warnings collects those of the whole body
+    /// @param warnings the collector for the warnings of the whole body
     private record FieldPosition(String struct, String path, boolean unsigned, Set<String> warnings) {
         FieldPosition child(Class<?> record, String name, boolean isUnsigned) {
             return new FieldPosition(isHostRequest() ? struct : structOf(record), childPath(name), isUnsigned, warnings);
@@ -66,12 +68,14 @@ final class JsonShape {
             }
         }
 
-        /// Newer parts of Docker name the struct for the whole body in error messages.
+        /// Returns whether the body has a qualified Go type name, as host requests do. For these newer parts
+        /// of Docker, error messages name the whole body's struct.
         private boolean isHostRequest() {
             return struct.contains(".");
         }
 
-        /// The only struct in Docker whose name differs from ours.
+        /// Returns the name of Docker's Go struct for a record. Only `ReplicatedService` differs from the
+        /// record's name.
         private static String structOf(Class<?> record) {
             return record.equals(ServiceSpec.Mode.Replicated.class) ? "ReplicatedService" : record.getSimpleName();
         }
@@ -94,10 +98,10 @@ final class JsonShape {
 
     private JsonShape() {}
 
-    /// Matches a body. `null` counts as an empty one.
+    /// Validates a body against a record type, and normalizes the field names. `null` counts as an empty body.
     ///
-    /// @throws ApiRefusal 400, in Go's words, if a value has the wrong type; 400 for a field that Docker
-    ///     honours and Panal does not
+    /// @throws ApiRefusal 400 with Go's message if a value has the wrong type, or for a field that Docker supports
+    ///     and Panal does not
     static ValidatedBody validate(JsonNode tree, Class<? extends Record> type) {
         GoName name = type.getAnnotation(GoName.class);
         var place = new FieldPosition(name == null ? "" : name.value(), "", false, new LinkedHashSet<>());
@@ -105,7 +109,7 @@ final class JsonShape {
         return new ValidatedBody(fitted, List.copyOf(place.warnings()));
     }
 
-    /// Matches the value of a parameter. Unknown fields stay in it.
+    /// Validates the JSON value of a query parameter against a type. Unknown fields are kept.
     ///
     /// @throws ApiRefusal see [#validate(JsonNode, Class)]
     static JsonNode validate(JsonNode tree, Type type) {
@@ -143,7 +147,7 @@ final class JsonShape {
         return validateNonGeneric(tree, (Class<?>) type.getRawType(), place);
     }
 
-    /// Among the elements of a list or map, `null` stands for a record without settings.
+    /// Validates an element of a list or map. For a record type, `null` becomes an empty object.
     private static JsonNode validateElement(JsonNode tree, Type type, FieldPosition place) {
         return tree.isNull() && type instanceof Class<?> plain && plain.isRecord()
                 ? JsonNodeFactory.instance.objectNode()
@@ -199,7 +203,8 @@ final class JsonShape {
         return fitted;
     }
 
-    /// Decides about a field for which the record has no component (docs/decisions/unknown-fields.md).
+    /// Adds a warning, where appropriate, for a non-blank field for which the record has no component
+    /// (docs/decisions/unknown-fields.md).
     private static void warnAboutIgnoredField(String name, JsonNode value, RecordFields fields, FieldPosition place) {
         if (BlankFields.isBlank(value) || fields.refused().containsKey(name)) {
             return;
@@ -216,6 +221,7 @@ final class JsonShape {
         }
     }
 
+    /// Rejects a field that Panal does not support, unless the field has an accepted default value.
     private static void rejectUnlessDefault(Refused refused, JsonNode value) {
         String word = value.isValueNode() && !value.isBoolean() ? value.asString("") : "";
         if (!List.of(refused.acceptedValues()).contains(word)) {
@@ -236,7 +242,7 @@ final class JsonShape {
                 place.child(component.getDeclaringRecord(), Codec.nameOf(component), unsigned));
     }
 
-    /// Reads an object whose only field names the kind of its value. Other fields stay in it.
+    /// Validates the JSON of a sealed type: an object whose field name selects the subtype. Other fields are kept.
     private static JsonNode validateOneOf(JsonNode tree, Class<?> type, FieldPosition place) {
         require(tree.isObject(), tree, type, place);
         Map<String, Class<?>> kinds = new TreeMap<>();

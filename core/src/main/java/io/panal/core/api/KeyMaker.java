@@ -4,24 +4,25 @@ import io.panal.core.model.Cluster;
 import io.panal.core.model.ExternalCa;
 import java.util.List;
 
-/// Creates keys and certificates, because core has no random numbers and no cryptography.
+/// Generates keys and certificates on behalf of `core`, which has no random numbers or cryptography.
 public interface KeyMaker {
-    /// Creates a new root certificate for the swarm, signed by itself and by the present one, with join tokens
-    /// that contain its digest.
+    /// Prepares a CA rotation: a new root certificate, self-signed and cross-signed by the current root, and join
+    /// tokens with the new root's digest.
     ///
-    /// @param certificate PEM of the root certificate to use; empty to create one
-    /// @param key PEM of its key; empty if `certificate` is empty, or if only an external CA has the key
-    /// @param externals may sign for the present root if the swarm lacks its key
-    /// @throws ApiRefusal if they cannot be read or do not match
+    /// @param certificate the root certificate to use, in PEM; empty to generate a root
+    /// @param key the root's key in PEM; empty if `certificate` is empty, or if only an external CA has the key
+    /// @param externals the external CAs that may sign for the current root if the swarm lacks that key
+    /// @throws ApiRefusal if the certificate and key cannot be parsed or do not match
     Cluster.Rotation prepareRotation(Cluster.RootCa present, String certificate, String key, List<ExternalCa> externals);
 
-    /// Has a trial certificate signed, so that the swarm never begins to depend on servers that do not work.
+    /// Requests a test certificate from the external CAs, so that the swarm never starts to depend on broken
+    /// servers.
     ///
-    /// @throws ApiRefusal if no server of the signing root returns a usable certificate
+    /// @throws ApiRefusal if no server for the signing root returns a usable certificate
     default void testExternalCas(Cluster.RootCa ca, List<ExternalCa> externals) {
         throw ApiRefusal.invalid("a simulated swarm cannot reach an external CA");
     }
 
-    /// Creates an unlock key as users see it: `SWMKEY-1-` and 256 bits in base 64.
+    /// Generates a swarm unlock key in the user-facing format: `SWMKEY-1-` and 256 bits in Base64.
     String unlockKey();
 }

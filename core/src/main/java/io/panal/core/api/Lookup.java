@@ -21,11 +21,11 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/// Finds an object by the text that a user enters: its id, otherwise its name, otherwise the beginning of its id.
+/// Resolves a user's reference to a cluster object: by ID, otherwise by name, otherwise by ID prefix.
 public final class Lookup {
     private Lookup() {}
 
-    /// The object that a route's path names; empty if there is none, or more than one.
+    /// Resolves the object that a route's path parameter names; empty if nothing matches or the name is ambiguous.
     public static Optional<Stored<?>> find(Operation.Subject subject, String name, View view) {
         try {
             return switch (subject) {
@@ -44,18 +44,24 @@ public final class Lookup {
         }
     }
 
-    /// @throws ApiRefusal if there is none, or more than one
+    /// Returns the service with this ID, name or ID prefix.
+    ///
+    /// @throws ApiRefusal 404 if nothing matches, 400 if ambiguous
     public static Service service(View view, String name) {
         return require(
                 "service", view.services(), name, service -> service.spec().name());
     }
 
-    /// @throws ApiRefusal if there is none, or more than one
+    /// Returns the node with this ID, hostname or ID prefix.
+    ///
+    /// @throws ApiRefusal 404 if nothing matches, 400 if ambiguous
     public static Node node(View view, String name) {
         return require("node", view.nodes(), name, Node::hostname);
     }
 
-    /// @throws ApiRefusal if there is none, or more than one
+    /// Returns the task with this ID, full name or ID prefix.
+    ///
+    /// @throws ApiRefusal 404 if nothing matches, 400 if ambiguous
     public static Task task(View view, String name) {
         // A task's name ends with its id.
         Optional<Task> named = Optional.of(name.substring(name.lastIndexOf('.') + 1))
@@ -75,14 +81,14 @@ public final class Lookup {
         return require("config", view.configs(), name, config -> config.spec().name());
     }
 
-    /// Finds a secret, or else one that a stack's history keeps.
+    /// Resolves a secret, falling back to the pruned secrets that the stacks' release histories retain.
     static Secret secretOrPruned(View view, String name) {
         List<Secret> live =
                 findMatches(view.secrets(), name, secret -> secret.spec().name());
         return requireSingleMatch("secret", name, live.isEmpty() ? findPruned(Secret.class, name, view) : live);
     }
 
-    /// Finds a config, or else one that a stack's history keeps.
+    /// Resolves a config, falling back to the pruned configs that the stacks' release histories retain.
     static Config configOrPruned(View view, String name) {
         List<Config> live =
                 findMatches(view.configs(), name, config -> config.spec().name());
@@ -93,8 +99,7 @@ public final class Lookup {
         return findNetwork(view, name).orElseThrow(() -> ApiRefusal.notFound("network", name));
     }
 
-    /// Finds a network of the swarm by its id, its name or the beginning of its id; empty if there is none, or
-    /// more than one.
+    /// Finds a swarm network by ID, name or ID prefix; empty if nothing matches or the name is ambiguous.
     public static Optional<Network> findNetwork(View view, String name) {
         List<Network> found = findMatches(
                         view.networks(), name, network -> network.spec().name())
@@ -133,7 +138,8 @@ public final class Lookup {
         return named.isEmpty() ? List.copyOf(table.findByIdPrefix(name)) : named;
     }
 
-    /// Returns one match for each stack, because a removal deletes all files of that name from its history.
+    /// Finds pruned secrets or configs by ID or name, with a single match per stack, because a removal deletes all
+    /// versions of that name from the stack's history.
     private static <T extends Stored<T>> Collection<T> findPruned(Class<T> type, String name, View view) {
         Comparator<T> byStack = Comparator.comparing(file -> Stacks.of(file, view));
         return PrunedFile.all(type, view)

@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import tools.jackson.databind.node.ObjectNode;
 
-/// `/nodes`.
+/// Handles the `/nodes` routes: list, inspect, update and remove.
 final class NodeCalls {
     private static final List<String> FILTERS = List.of("id", "label", "membership", "name", "node.label", "role");
 
@@ -24,7 +24,8 @@ final class NodeCalls {
                 .map(node -> ApiJson.node(node, context.standing())));
     }
 
-    /// `HasMembers` tells a client that a drain may have to wait for a disruption budget.
+    /// Responds with a node's details. The extra field `HasMembers` indicates that a drain may have to wait for a
+    /// disruption budget.
     static ApiResult inspect(RequestContext context, String name) {
         Node node = Lookup.node(context.view(), name);
         boolean hasMembers = context.view().tasksOn(node.id()).stream()
@@ -64,6 +65,7 @@ final class NodeCalls {
         return new Submit(new Command.UpdateNode(node.id(), version, spec), _ -> HttpResult.empty(200));
     }
 
+    /// Lowercases a field's value in place, and rejects a value that is not allowed.
     private static void normalizeEnumField(ObjectNode tree, String key, List<String> allowedValues) {
         String value = tree.path(key).asString("");
         if (!allowedValues.contains(value.toLowerCase(Locale.ROOT))) {

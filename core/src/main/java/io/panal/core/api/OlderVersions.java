@@ -17,9 +17,12 @@ final class OlderVersions {
 
     private OlderVersions() {}
 
-    /// @param body  of `POST /containers/create`, as [JsonShape] returns it, with all its parts
-    /// @param minor the minor number of the API's version 1
-    /// @throws ApiRefusal 400 for values that the client's version does not have
+    /// Rewrites a container create request in place, to keep the behaviour of the client's API version.
+    ///
+    /// @param body the body of `POST /containers/create` as [JsonShape] returns it, with `HostConfig` and
+    ///     `NetworkingConfig` present
+    /// @param minor the client's minor API version, such as 44 for 1.44
+    /// @throws ApiRefusal 400 for values that the client's version does not support
     static void adaptCreate(ObjectNode body, int minor) {
         ObjectNode host = (ObjectNode) body.path("HostConfig");
         if (minor < 25) {
@@ -53,7 +56,8 @@ final class OlderVersions {
         }
     }
 
-    /// The warnings for a client with this version. Must be called before [#adaptCreate].
+    /// Returns the deprecation warnings for a container create request at the client's API version. Must be called
+    /// before [#adaptCreate].
     static List<String> warnings(ObjectNode body, int minor) {
         List<String> warnings = new ArrayList<>();
         if (minor >= 44 && !body.path("MacAddress").asString("").isEmpty()) {
@@ -72,7 +76,7 @@ final class OlderVersions {
         return warnings;
     }
 
-    /// @param body the body of `POST /containers/X/update`
+    /// Removes `PidsLimit` from the body of `POST /containers/X/update` for clients before API 1.40.
     static void adaptUpdate(ObjectNode body, int minor) {
         if (minor < 40) {
             // These clients send a zero that their users have not asked for.
@@ -80,7 +84,7 @@ final class OlderVersions {
         }
     }
 
-    /// @param body the body of `POST /networks/create`
+    /// Removes `EnableIPv4` from the body of `POST /networks/create` for clients before API 1.48.
     static void adaptNetwork(ObjectNode body, int minor) {
         if (minor < 48) {
             body.remove("EnableIPv4");

@@ -17,15 +17,17 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Reads the parameters of a request as a record, according to the types of its components. Like dockerd, it ignores
-/// unknown names, and reads all values of a repeated name for a list and the first one otherwise.
+/// Binds a request's query parameters to a record, according to the component types. As in dockerd, unknown names
+/// are ignored, and a repeated name yields all values for a list and otherwise the first value.
 public final class Parameters {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
     private Parameters() {}
 
-    /// @param minor the minor number of the client's API version 1
-    /// @throws ApiRefusal 400 for a value of the wrong type, in dockerd's words
+    /// Parses query parameters into a record, skipping parameters that the client's API version does not have.
+    ///
+    /// @param minor the client's minor API version, such as 44 for 1.44
+    /// @throws ApiRefusal 400 with dockerd's message, for a value of the wrong type
     public static <T extends Record> T read(Query query, Class<T> type, int minor) {
         ObjectNode tree = JSON.objectNode();
         addComponentValues(tree, query, type, minor);
@@ -51,7 +53,7 @@ public final class Parameters {
                 : !query.text(name).isEmpty();
     }
 
-    /// The parameter's name for a component.
+    /// Returns the query parameter name for a record component: the annotated name, or else the component's name.
     public static String nameOf(RecordComponent component) {
         Parameter annotation = component.getAnnotation(Parameter.class);
         return annotation == null || annotation.value().isEmpty() ? component.getName() : annotation.value();
@@ -81,7 +83,8 @@ public final class Parameters {
         return parseJson(query.text(name), type, errorPrefix);
     }
 
-    /// Lists of texts and platforms have a parameter for each element; other lists are one JSON document.
+    /// Returns whether a list is sent by repeating the parameter, as lists of strings and platforms are. Other
+    /// lists are a single JSON document.
     private static boolean isRepeated(Type type, @Nullable Parameter annotation) {
         return type instanceof ParameterizedType list
                 && list.getRawType() == List.class
@@ -111,7 +114,7 @@ public final class Parameters {
         }
     }
 
-    /// Reads a flag for which dockerd accepts only certain values.
+    /// Parses a boolean parameter for which dockerd accepts only specific spellings.
     ///
     /// @throws ApiRefusal 400 for any other value
     public static boolean parseStrictBoolean(String name, String text) {

@@ -29,11 +29,12 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/// `/panal/volumes`: the swarm's pinned volumes. Docker has no such requests.
+/// Handles the `/panal/volumes` routes for the swarm's pinned volumes. Docker has no such routes.
 ///
-/// `POST NAME/move?node=`, `NAME/backup?repository=&acceptSize=` and `NAME/verify?repository=&command=` answer
-/// with the `ID` of the work that has begun. The volume shows it as `Transfer` or `Backup`, and then as `LastTransfer`,
-/// `LastBackup` or `LastCheck`. Restores must ask a repository or nodes first, so the daemon has them.
+/// `POST NAME/move?node=`, `NAME/backup?repository=&acceptSize=` and `NAME/verify?repository=&command=` respond
+/// with the `ID` of the started operation. The volume shows the operation as `Transfer` or `Backup`, and later as
+/// `LastTransfer`, `LastBackup` or `LastCheck`. The daemon handles restores, which must first query a repository
+/// or other nodes.
 final class PinnedVolumeCalls {
     private PinnedVolumeCalls() {}
 
@@ -61,10 +62,12 @@ final class PinnedVolumeCalls {
                 new Command.ChangeVolume(name, request), done -> ApiResult.HttpResult.json(200, Map.of("ID", done.id())));
     }
 
-    /// `State` is `ready`, `expected`, `missing`, `removing`, `down`, `node removed` or `no node`. `Problem`
-    /// says why the data cannot be read, and `Notice` what the owner waits for.
+    /// Serializes a pinned volume with its tasks, transfers, backups and standby.
     ///
-    /// @param standbys the standbys that this response has described, by the first volume of each group
+    /// `State` is `ready`, `expected`, `missing`, `removing`, `down`, `node removed` or `no node`. `Problem`
+    /// explains why the data cannot be read, and `Notice` why the owner is waiting.
+    ///
+    /// @param standbys a cache of the standbys serialized for this response, by the first volume of each group
     private static ObjectNode toJson(Volume volume, View view, Map<String, ObjectNode> standbys) {
         ObjectNode node = JsonNodeFactory.instance
                 .objectNode()
@@ -135,8 +138,11 @@ final class PinnedVolumeCalls {
         return node;
     }
 
-    /// `Obstacle` says why the standby could not take over at all, `Refusal` why not now, and `Error` why its last
-    /// round has failed. `LossSeconds` is the period whose writes it may lack; it is absent while a task may write.
+    /// Serializes the replication and failover status of a volume group's standby.
+    ///
+    /// `Obstacle` explains why a failover is not possible at all, `Refusal` why not at present, and `Error` why
+    /// the last round failed. `LossSeconds` is the period whose writes the standby may lack, and is absent while a
+    /// task may be writing.
     private static ObjectNode describeStandby(StandbyGroup group, View view) {
         ObjectNode node = JsonNodeFactory.instance.objectNode();
         Optional<Id<Node>> place = group.standby().map(Standby::node);
@@ -175,8 +181,8 @@ final class PinnedVolumeCalls {
         return node;
     }
 
-    /// The tasks that should run with the volume. One `IsBlocked` if another of its volumes is not on the same
-    /// node.
+    /// Appends the tasks that should run with a volume. `IsBlocked` marks a task that also needs a volume on a
+    /// different node.
     private static void addTasks(ArrayNode list, Volume volume, View view) {
         for (Mounts.User user : view.mounts().usersOf(volume.name())) {
             Service service = view.services().require(user.service());

@@ -10,20 +10,20 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/// A request's query parameters, in their order.
+/// A request's query parameters, in request order.
 ///
-/// @param parameters the values of each name, in order; a name without `=` has the empty value
+/// @param parameters the values for each name; a name without `=` has an empty string as value
 public record Query(Map<String, List<String>> parameters) {
     private static final List<String> FALSE_WORDS = List.of("", "0", "no", "false", "none");
 
-    /// Copies the parameters.
+    /// Stores a deep, immutable copy of the parameters.
     public Query {
         Map<String, List<String>> copy = new LinkedHashMap<>();
         parameters.forEach((name, values) -> copy.put(name, List.copyOf(values)));
         parameters = Collections.unmodifiableMap(copy);
     }
 
-    /// Reads the part of a request's target after `?`. Keeps invalid escapes as they are.
+    /// Parses a query string, the part of a URL after `?`. Invalid percent escapes are kept literally.
     public static Query parse(String text) {
         Map<String, List<String>> parameters = new LinkedHashMap<>();
         for (String pair : text.split("&", -1)) {
@@ -39,37 +39,37 @@ public record Query(Map<String, List<String>> parameters) {
         return new Query(parameters);
     }
 
-    /// The first value of `name`, which may be empty.
+    /// Returns a parameter's first value, which may be an empty string; no result if the parameter is absent.
     public Optional<String> first(String name) {
         return all(name).stream().findFirst();
     }
 
-    /// The first value of `name`; empty if it is missing.
+    /// Returns a parameter's first value, or an empty string if the parameter is absent.
     public String text(String name) {
         return first(name).orElse("");
     }
 
-    /// All values of `name`, in order.
+    /// Returns all values of a repeated parameter, in request order.
     public List<String> all(String name) {
         return parameters.getOrDefault(name, List.of());
     }
 
-    /// Reads a flag like Docker: everything except an empty value, `0`, `no`, `false` and `none` is true.
+    /// Parses a boolean parameter as Docker does: every value except empty, `0`, `no`, `false` and `none` is true.
     public boolean isSet(String name) {
         return !FALSE_WORDS.contains(text(name).trim().toLowerCase(Locale.ROOT));
     }
 
-    /// Reads a flag with a default value.
+    /// Parses a boolean parameter, with a default for an absent parameter.
     public boolean isSet(String name, boolean defaultValue) {
         return parameters.containsKey(name) ? isSet(name) : defaultValue;
     }
 
-    /// Decodes percent escapes, which represent UTF-8 bytes.
+    /// Decodes a percent-encoded string as UTF-8.
     public static String decode(String text) {
         return text.indexOf('%') < 0 ? text : new String(decodeBytes(text), StandardCharsets.UTF_8);
     }
 
-    /// Decodes percent escapes, which may represent any bytes.
+    /// Decodes a percent-encoded string to raw bytes, which need not be valid UTF-8.
     public static byte[] decodeBytes(String text) {
         byte[] source = text.getBytes(StandardCharsets.UTF_8);
         byte[] target = new byte[source.length];

@@ -19,8 +19,9 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/// `/panal/rebalance`: POST begins a rebalance, GET tells the progress of each service's last one, and
-/// `GET /panal/rebalance/plan` tells what a new one would do. The parameter `services` has names between commas.
+/// Handles `/panal/rebalance`: POST starts a rebalance, GET reports the progress of each service's last rebalance,
+/// and `GET /panal/rebalance/plan` previews the moves. The `services` parameter is a comma-separated list of
+/// names.
 final class RebalanceCalls {
     private RebalanceCalls() {}
 

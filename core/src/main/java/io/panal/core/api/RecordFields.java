@@ -9,15 +9,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// The fields of a body that is read as a record, by name. Names are not case-sensitive.
+/// A case-insensitive index of the JSON fields of a record type that represents a request body.
 ///
-/// @param components    components of the record, or of records embedded in it
-/// @param ignored fields that are accepted without effect
-/// @param refused fields that Docker honours and Panal does not
+/// @param components the components of the record and of embedded records
+/// @param ignored the fields that are accepted without effect
+/// @param refused the fields that Docker supports and Panal does not
 record RecordFields(Map<String, RecordComponent> components, Map<String, Ignored> ignored, Map<String, Refused> refused) {
     static final RecordFields NONE = new RecordFields(Map.of(), Map.of(), Map.of());
 
-    /// Reflection on a record costs more than reading a body into it.
+    /// Caches the field index of each record type, because reflection costs more than parsing a body.
     private static final ClassValue<RecordFields> CACHE = new ClassValue<>() {
         @Override
         protected RecordFields computeValue(Class<?> type) {
@@ -27,7 +27,7 @@ record RecordFields(Map<String, RecordComponent> components, Map<String, Ignored
         }
     };
 
-    /// The result is shared; do not change its maps.
+    /// Returns the field index of a record type. The result is shared, so the maps must not be modified.
     static RecordFields of(Class<?> type) {
         return CACHE.get(type);
     }
@@ -58,7 +58,7 @@ record RecordFields(Map<String, RecordComponent> components, Map<String, Ignored
         return Optional.ofNullable(components.get(name));
     }
 
-    /// The field whose own record has a field of this name, such as `HostConfig` for `Dns`.
+    /// Returns the field whose nested record has a field of this name, such as `HostConfig` for `Dns`.
     Optional<String> findParentField(String name) {
         return components.entrySet().stream()
                 .filter(field -> field.getValue().getType().isRecord()

@@ -6,10 +6,11 @@ import io.panal.core.store.View;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// A request, and everything else on which its response depends.
+/// An API request together with the cluster state and the other inputs that a handler needs.
 ///
-/// @param keys creates keys and certificates
-/// @param freshName returns a new id: 25 characters of base 36
+/// @param freshName the supplier of new IDs: 25 characters of base 36
+/// @param keys the generator of keys and certificates
+/// @param visibility the filter for a non-admin user; empty for an administrator
 record RequestContext(
         ApiRequest request,
         View view,
@@ -17,7 +18,8 @@ record RequestContext(
         Supplier<String> freshName,
         KeyMaker keys,
         Optional<Visibility> visibility) {
-    /// Spares a long list the work for objects that the gate would drop.
+    /// Returns whether the requesting user may see an object. Lets a long list skip objects that the access gate
+    /// would drop anyway.
     boolean isVisible(Stored<?> object) {
         return visibility.isEmpty() || visibility.get().isVisible(object);
     }

@@ -11,11 +11,13 @@ import io.panal.core.text.Printable;
 import java.util.List;
 import java.util.Map;
 
-/// `/panal/routes`: GET lists `RouteStatus`, `GET /panal/routes/authority` has the root certificate for private
-/// names, and `POST /panal/routes/HOST/renew` asks for a new certificate now. Docker has no such requests.
+/// Handles `/panal/routes`: GET lists `RouteStatus`, `GET /panal/routes/authority` returns the root CA certificate
+/// for private hostnames, and `POST /panal/routes/HOST/renew` requests a new certificate at once. Docker has no
+/// such routes.
 final class RouteCalls {
     private RouteCalls() {}
 
+    /// Responds with the root CA certificate for private hostnames, or with 404 before the first route exists.
     static ApiResult caCertificate(View view) {
         return view.issuer()
                 .map(issuer -> ApiResult.HttpResult.json(200, Map.of("Certificate", issuer.rootCertificate())))

@@ -16,7 +16,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// `/secrets` and `/configs`. They differ only in whether users can read the content.
+/// Handles the `/secrets` and `/configs` routes. Secrets differ from configs only in that users cannot read the
+/// content.
 final class SecretCalls {
     private static final List<String> FILTERS = List.of("pruned", "id", "label", "name", "names");
     private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9](?:[a-zA-Z0-9-_.]{0,62}[a-zA-Z0-9])?");
@@ -106,7 +107,8 @@ final class SecretCalls {
         return new Submit(new Command.UpdateConfig(config.id(), version, spec.labels()), _ -> HttpResult.empty(200));
     }
 
-    /// If the content is missing, it counts as unchanged, because the API never shows it.
+    /// Rejects an update that changes the name or content. Missing content counts as unchanged, because the API
+    /// never returns a secret's content.
     private static void requireOnlyLabelChanges(String name, String data, String newName, String newData) {
         if (!name.equals(newName) || (!newData.isEmpty() && !data.equals(newData))) {
             throw ApiRefusal.invalid("only updates to Labels are allowed");
@@ -123,7 +125,8 @@ final class SecretCalls {
         }
     }
 
-    /// Reports an invalid template immediately. Otherwise users would notice the wrong content much later.
+    /// Rejects an unknown template driver or placeholder at creation. Otherwise users would notice the wrong
+    /// content much later.
     private static void checkTemplate(Optional<ContainerSpec.Mount.LogDriverLike> templating, String data) {
         String driver = templating.map(ContainerSpec.Mount.LogDriverLike::name).orElse("");
         if (driver.isEmpty()) {

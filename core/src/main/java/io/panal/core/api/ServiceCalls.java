@@ -24,7 +24,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/// `/services`.
+/// Handles the `/services` routes: list, inspect, create, update and remove.
 final class ServiceCalls {
     private static final List<String> FILTERS = List.of("id", "label", "mode", "name", "runtime");
 
@@ -66,7 +66,8 @@ final class ServiceCalls {
                 200, ApiJson.service(context.view(), service, context.query().isSet("insertDefaults")));
     }
 
-    /// Tells a deployer beforehand what the leader would deny. The spec names only objects that exist.
+    /// Validates and authorizes a service spec as a dry run, and responds with 403 if the leader would deny the
+    /// deployer. The spec may refer only to existing objects.
     static HttpResult check(RequestContext context) {
         ServiceSpec spec = ServiceSpecJson.read(
                 resolveNetworkIds(context, Bodies.parseWithWarnings(context.request(), ServiceSpec.class).tree()));
@@ -95,8 +96,10 @@ final class ServiceCalls {
                 done -> creationResponse(done.id(), withLeaderWarnings(warnings, done)));
     }
 
-    /// `panal stack deploy` names its run in `deployment`, and in `companions` and `neighbours` the file's services
-    /// that share a volume with this one. For the stock client, the daemon fills in the first.
+    /// Reads the stack deployment to which a request belongs from the query parameters.
+    ///
+    /// `panal stack deploy` sends the run's ID in `deployment`, and the file's services that share a volume with
+    /// this service in `companions` and `neighbours`. For the stock client, the daemon fills in `deployment`.
     private static Deployment parseDeployment(RequestContext context) {
         return new Deployment(
                 Printable.line(context.query().text("deployment"), 64),
@@ -160,10 +163,10 @@ final class ServiceCalls {
                 _ -> HttpResult.empty(200));
     }
 
-    /// Checks the options of a service's attachments, and returns all warnings about the request.
+    /// Validates the driver options of a service's network attachments, and returns all warnings for the request.
     ///
-    /// @param stored attachments that the service has. Release 0.1.0 took any option, and such a service must
-    ///     still take updates
+    /// @param stored the service's existing attachments, whose options cause only a warning: release 0.1.0
+    ///     accepted any option, and such a service must remain updatable
     private static List<String> warnings(JsonShape.ValidatedBody body, ServiceSpec spec, List<TaskSpec.NetworkTarget> stored) {
         List<String> warnings = new ArrayList<>(body.warnings());
         for (TaskSpec.NetworkTarget target : spec.desiredNetworks()) {
@@ -180,7 +183,7 @@ final class ServiceCalls {
         return Stream.concat(warnings.stream(), done.warnings().stream()).toList();
     }
 
-    /// Replaces the names of networks by their ids.
+    /// Replaces the network names in a service spec's JSON with IDs, in place.
     private static ObjectNode resolveNetworkIds(RequestContext context, ObjectNode tree) {
         for (JsonNode networks :
                 List.of(tree.path("Networks"), tree.path("TaskTemplate").path("Networks"))) {

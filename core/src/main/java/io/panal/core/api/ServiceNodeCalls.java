@@ -5,8 +5,8 @@ import io.panal.core.manager.scheduler.NodeSuitability;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/// `/panal/services/NAME/nodes`: the nodes that would accept another task of a service, and the reasons why others
-/// would not. Docker has no such request.
+/// Handles `/panal/services/NAME/nodes`, which lists the nodes that would accept another task of a service, and
+/// why other nodes would not. Docker has no such route.
 final class ServiceNodeCalls {
     private ServiceNodeCalls() {}
 

@@ -19,7 +19,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Checks a service's spec without the cluster's state, in swarmkit's order and words
+/// Validates a service spec without the cluster state, with swarmkit's order of checks and error messages
 /// (manager/controlapi/service.go).
 public final class ServiceRules {
     private static final Pattern DNS_NAME = Pattern.compile("[a-zA-Z0-9](?:[-_A-Za-z0-9]*[A-Za-z0-9])?");
@@ -27,7 +27,8 @@ public final class ServiceRules {
             "(?:(?:[a-zA-Z0-9]|[a-zA-Z0-9][a-zA-Z0-9.-]*[a-zA-Z0-9]|\\[[0-9a-fA-F:]+\\])(?::[0-9]+)?/)?"
                     + "[a-z0-9]+(?:(?:\\.|_|__|-+)[a-z0-9]+)*(?:/[a-z0-9]+(?:(?:\\.|_|__|-+)[a-z0-9]+)*)*"
                     + "(?::\\w[\\w.-]{0,127})?(?:@[A-Za-z][A-Za-z0-9]*(?:[-_+.][A-Za-z][A-Za-z0-9]*)*:[0-9a-fA-F]{32,})?");
-    /// More than the longest name with a tag and a digest. [#IMAGE] needs stack for each part of a name.
+    /// Limits the length of an image reference, because matching [#IMAGE] uses stack space for each name
+    /// component. The limit exceeds the longest name with a tag and a digest.
     private static final int IMAGE_CHARACTERS_MAX = 600;
 
     private static final long NANO_CPUS_MIN = 1_000_000;
@@ -38,7 +39,8 @@ public final class ServiceRules {
 
     private ServiceRules() {}
 
-    /// Returns a manager's error message for a spec before it is sent; empty if the spec is valid.
+    /// Validates a spec on the client side, and returns the error message that a manager would give; empty if the
+    /// spec is valid.
     public static Optional<String> refusal(ServiceSpec spec) {
         try {
             check(spec);
@@ -62,7 +64,7 @@ public final class ServiceRules {
         spec.endpointSpec().ifPresent(ServiceRules::checkEndpoint);
     }
 
-    /// Checks the name of a service or network.
+    /// Checks that the name of a service or network is a valid DNS label of at most 63 characters.
     static void checkName(String name) {
         if (name.isEmpty()) {
             throw ApiRefusal.invalid("meta: name must be provided");
@@ -128,7 +130,8 @@ public final class ServiceRules {
         }
     }
 
-    /// swarmkit's parser for constraints returns a plain error, for which Docker's status is 500.
+    /// Rejects a malformed placement constraint. The status is 500 as in Docker, because swarmkit's parser returns
+    /// a plain error.
     private static void checkConstraint(String constraint) {
         try {
             var _ = Constraint.parse(constraint);
@@ -161,10 +164,11 @@ public final class ServiceRules {
         Isolation.check(container);
     }
 
-    /// A secret or config, and its path in the container.
+    /// A container's reference to a secret or config, with the target file.
     private record FileReference(String kind, String id, String name, Optional<ContainerSpec.FileTarget> file) {}
 
-    /// Of two files with the same path, only one would be visible.
+    /// Rejects incomplete secret and config references, and duplicate target paths, of which only a single file
+    /// would be visible.
     private static void checkFiles(ContainerSpec container) {
         Stream<FileReference> secrets = container.secrets().stream()
                 .map(secret -> new FileReference("secret", secret.secretId(), secret.secretName(), secret.file()));
@@ -191,7 +195,8 @@ public final class ServiceRules {
         }
     }
 
-    /// Every node would reject a task with an unknown placeholder, again and again.
+    /// Rejects a hostname or environment variable whose template cannot be expanded. Otherwise every node would
+    /// keep rejecting the tasks.
     private static void checkTemplates(ContainerSpec container, Map<String, String> labels) {
         TaskTemplate template = TaskTemplate.forValidation(labels);
         if (template.expand(container.hostname()).isEmpty()) {
@@ -268,7 +273,8 @@ public final class ServiceRules {
         }
     }
 
-    /// Docker checks this only in its command line. A service from another client would silently publish nothing.
+    /// Rejects a port number that is out of range. Docker checks this only in the CLI, so a service from another
+    /// client would silently publish nothing.
     private static void checkPort(String kind, int port, int minimum) {
         if (port < minimum || port > 65535) {
             throw ApiRefusal.invalid(

@@ -11,13 +11,14 @@ import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Converts a service's spec between the clients' JSON and the model (moby, daemon/cluster/convert/service.go).
+/// Converts a service spec between the clients' JSON and the model, following moby's
+/// daemon/cluster/convert/service.go.
 final class ServiceSpecJson {
     private static final List<String> MOUNT_TYPES = List.of("bind", "volume", "tmpfs", "npipe", "cluster");
 
     private ServiceSpecJson() {}
 
-    /// Checks the values in a client's JSON, adds Docker's defaults, and reads it.
+    /// Validates a client's service spec JSON, adds Docker's defaults in place, and deserializes the result.
     static ServiceSpec read(ObjectNode tree) {
         ObjectNode task = child(tree, "TaskTemplate").orElseThrow(ServiceSpecJson::runtimeMismatchError);
         String runtime = task.path("Runtime").asString("");
@@ -84,6 +85,7 @@ final class ServiceSpecJson {
         }
     }
 
+    /// Rejects multiple service modes, and fills in the default mode and the mode's default counts.
     private static void normalizeMode(ObjectNode tree) {
         ObjectNode mode = child(tree, "Mode").orElseGet(() -> tree.putObject("Mode"));
         mode.retain("Replicated", "Global", "ReplicatedJob", "GlobalJob");
@@ -106,7 +108,8 @@ final class ServiceSpecJson {
         });
     }
 
-    /// A job may have no such settings, but `inspect` adds their defaults to every service.
+    /// Removes a job's `UpdateConfig` if equal to the default. A job must not have update settings, but `inspect`
+    /// adds the defaults to every service.
     private static void dropDefaultUpdateOfJob(ObjectNode tree) {
         boolean isJob =
                 tree.path("Mode").has("ReplicatedJob") || tree.path("Mode").has("GlobalJob");
@@ -131,7 +134,7 @@ final class ServiceSpecJson {
         }
     }
 
-    /// The spec with defaults for missing values (`insertDefaults=true`).
+    /// Serializes a spec with defaults filled in for missing values (`insertDefaults=true`).
     static ObjectNode withDefaults(ServiceSpec spec) {
         ObjectNode tree = (ObjectNode) Codec.JSON.tree(spec);
         ObjectNode task = ensureChild(tree, "TaskTemplate");

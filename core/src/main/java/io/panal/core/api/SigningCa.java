@@ -4,13 +4,15 @@ import io.panal.core.model.Cluster;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// The root that a request gives to a swarm. The swarm's spec has no components for it, so it is neither stored nor
-/// shown with the spec.
+/// The root CA certificate and key that a request supplies for a swarm. The swarm's spec has no such fields, so
+/// neither value is stored or shown with the spec.
 ///
-/// @param certificate PEM; empty if the request gives none
-/// @param key PEM; empty if only an external CA has it
+/// @param certificate the certificate in PEM; empty if not supplied
+/// @param key the private key in PEM; empty if only an external CA has the key
 public record SigningCa(String certificate, String key) {
-    /// @param spec the spec as the client has sent it
+    /// Extracts `SigningCACert` and `SigningCAKey` from a swarm spec.
+    ///
+    /// @param spec the spec's JSON as sent by the client
     static SigningCa of(JsonNode spec) {
         ObjectNode caConfig = FieldNames.caseInsensitive(spec.path("CAConfig"));
         return new SigningCa(
@@ -18,7 +20,9 @@ public record SigningCa(String certificate, String key) {
                 caConfig.path("SigningCAKey").asString(""));
     }
 
-    /// @throws ApiRefusal if nobody could sign with it in a swarm with this spec
+    /// Checks that a swarm with this spec could sign certificates with this root.
+    ///
+    /// @throws ApiRefusal if the key lacks a certificate, or the certificate has neither a key nor an external CA
     void check(Cluster.ClusterSpec spec) {
         if (certificate.isEmpty() && !key.isEmpty()) {
             throw ApiRefusal.invalid("if a signing CA key is provided, the signing CA cert must also be provided");

@@ -17,15 +17,24 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// `/panal/stacks`: the releases of a stack. No response has more of a spec than its image.
+/// Handles the `/panal/stacks` routes: a stack's release history and rollback. Responses expose no part of a spec
+/// except the image.
 final class StackCalls {
     private StackCalls() {}
 
+    /// The response body that lists a stack's releases, newest first.
     record HistoryResponse(String stack, List<ReleaseJson> releases) {}
 
+    /// The response body of a stack rollback.
+    ///
+    /// @param returnsTo the number of the restored release
     record RollbackResponse(int returnsTo, List<String> warnings) {}
 
-    /// @param changed the services that differ from the release before it, or are gone
+    /// A release (a recorded deployment of a stack) in the history response.
+    ///
+    /// @param by the user who deployed the release
+    /// @param images the image of each service, by service name
+    /// @param changed the services that were added, changed or removed since the preceding release
     record ReleaseJson(
             int number,
             Instant createdAt,

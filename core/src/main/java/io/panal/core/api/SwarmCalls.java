@@ -9,7 +9,8 @@ import java.time.Duration;
 import java.util.Optional;
 import tools.jackson.databind.node.ObjectNode;
 
-/// `/swarm`, if the node is in one. The host handles init, join, leave and unlock.
+/// Handles the `/swarm` routes that inspect and update an existing swarm. The host handles init, join, leave and
+/// unlock.
 final class SwarmCalls {
     private static final Duration CERTIFICATE_EXPIRY_MIN = Duration.ofHours(1);
 
@@ -80,6 +81,7 @@ final class SwarmCalls {
                 : Optional.empty();
     }
 
+    /// Merges the non-null fields of an update into a spec recursively. `Labels` is replaced as a whole.
     private static void merge(ObjectNode target, ObjectNode changes) {
         changes.properties().forEach(entry -> {
             if (entry.getValue() instanceof ObjectNode inner
@@ -92,8 +94,8 @@ final class SwarmCalls {
         });
     }
 
-    /// The new token keeps the digest of the swarm's CA certificate. Its last part, 25 characters of base 36, is
-    /// the secret.
+    /// Returns a join token with a new secret, the last 25 characters of base 36. The digest of the swarm's CA
+    /// certificate is kept.
     private static String rotateToken(String token, RequestContext context) {
         return token.substring(0, token.lastIndexOf('-') + 1) + context.freshName().get();
     }

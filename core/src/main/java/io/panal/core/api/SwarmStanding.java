@@ -4,28 +4,29 @@ import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import java.util.Optional;
 
-/// The role of the answering node in the swarm.
+/// The swarm role and state of the node that handles an API request.
 public sealed interface SwarmStanding {
-    /// The node is in no swarm.
+    /// A node that is not part of any swarm.
     record Outside() implements SwarmStanding {}
 
     /// A worker, which does not have the cluster's state.
     record Worker() implements SwarmStanding {}
 
-    /// A manager that waits for its unlock key.
+    /// A manager of an autolocked swarm that is waiting for the unlock key.
     record Locked() implements SwarmStanding {}
 
-    /// A node that cannot read the files of its membership.
+    /// A node that cannot read its swarm membership files.
     ///
-    /// @param reason names the file and the repair, for the user
+    /// @param reason the message for the user, which names the file and the repair
     record Unusable(String reason) implements SwarmStanding {}
 
-    /// A manager.
+    /// A manager, which can serve cluster requests.
     ///
-    /// @param leader empty if this node knows of none
+    /// @param self this node's ID
+    /// @param leader the leader's ID; empty if unknown
     record Manager(Id<Node> self, Optional<Id<Node>> leader) implements SwarmStanding {}
 
-    /// Why this node cannot answer requests about the cluster, in Docker's words; empty on a manager.
+    /// Returns Docker's error message for a cluster request that this node cannot serve; empty on a manager.
     default Optional<String> refusal() {
         return switch (this) {
             case Outside _ ->

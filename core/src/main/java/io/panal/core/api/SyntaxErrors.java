@@ -2,8 +2,10 @@ package io.panal.core.api;
 
 import java.util.Optional;
 
-/// Finds errors in JSON, and describes them in the words of Go's `encoding/json`, which Docker's users know.
+/// Finds syntax errors in JSON, and describes each error with the message of Go's `encoding/json`, which Docker's
+/// users know.
 public final class SyntaxErrors {
+    /// Aborts the scan at the first JSON syntax error.
     private static final class SyntaxException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
@@ -19,7 +21,7 @@ public final class SyntaxErrors {
         this.text = text;
     }
 
-    /// Returns the error; empty if the text is one valid JSON value.
+    /// Returns the first syntax error; empty if the string is a single valid JSON value.
     public static Optional<String> find(String text) {
         if (text.isBlank()) {
             return Optional.of("EOF");
@@ -115,7 +117,9 @@ public final class SyntaxErrors {
         }
     }
 
-    /// @param first the number's first character, which was already read
+    /// Scans the remainder of a JSON number.
+    ///
+    /// @param first the number's first character, which was already consumed
     private void scanNumber(char first) {
         char head = first == '-' ? expectDigit("in numeric literal") : first;
         if (head != '0') {

@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// `/tasks`.
+/// Handles `GET /tasks`, which lists the swarm's tasks with filters.
 final class TaskCalls {
     private static final List<String> FILTERS =
             List.of("_up-to-date", "desired-state", "id", "label", "name", "node", "runtime", "service");
@@ -39,8 +39,8 @@ final class TaskCalls {
                 candidates(context.view(), filters).filter(task -> context.isVisible(task) && matchesFilters(context.view(), task, filters))));
     }
 
-    /// Uses an index where a filter allows it, because the client's progress display asks five times a second.
-    /// Returns tasks in the order of their ids.
+    /// Returns the tasks that may match the filters, sorted by ID. Uses an index where possible, because the
+    /// client's progress display polls five times a second.
     private static Stream<Task> candidates(View view, Filters filters) {
         if (!filters.all("service").isEmpty()) {
             return unionById(filters.all("service").stream().map(id -> view.tasksOf(new Id<>(id))));
@@ -70,7 +70,7 @@ final class TaskCalls {
         return all.stream();
     }
 
-    /// Replaces the names of services and nodes by their ids.
+    /// Returns the filters with service and node names resolved to IDs, and desired states in lower case.
     private static Filters resolveFilterNames(RequestContext context, Filters filters) {
         Map<String, List<String>> values = new TreeMap<>(filters.values());
         values.computeIfPresent(
@@ -108,8 +108,8 @@ final class TaskCalls {
                 && matchesUpToDateFilter(view, task, filters.all("_up-to-date"));
     }
 
-    /// The labels of the task's service. If the service was removed, the labels of its containers: `docker stack
-    /// rm` asks for tasks with the stack's label until they are gone.
+    /// Returns the labels by which a task is filtered: the service's labels, or the container's labels if the
+    /// service was removed. `docker stack rm` polls for tasks with the stack's label until none remain.
     private static Map<String, String> labels(View view, Task task) {
         return view.services()
                 .find(task.serviceId())
@@ -118,8 +118,8 @@ final class TaskCalls {
                 .orElse(Map.of());
     }
 
-    /// An undocumented filter for the client's progress display: selects only tasks that match the service's
-    /// present spec.
+    /// Evaluates the undocumented `_up-to-date` filter, with which the client's progress display selects the tasks
+    /// that match the service's current spec.
     private static boolean matchesUpToDateFilter(View view, Task task, List<String> filterValues) {
         if (filterValues.isEmpty()) {
             return true;

@@ -11,16 +11,15 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
-/// Finds a task with a container anywhere in the swarm by the name that a user gives.
+/// Resolves a name that a user enters to a task and its container, anywhere in the swarm.
 ///
 /// Accepts the names that `docker service ps` and `docker ps` show: `web.2`, `web.2.TASK`, for global services
-/// `web.NODE` and `web.NODE.TASK`, the task's id, or the container's. Ids may be shortened, as `docker` shows
-/// them.
+/// `web.NODE` and `web.NODE.TASK`, a task ID or a container ID. IDs may be shortened as in `docker`'s output.
 public final class TaskNames {
     private static final Pattern CONTAINER_ID = Pattern.compile("[0-9a-f]{12,64}");
     private static final int ID_LENGTH_MIN = 12;
     private static final int CONTAINER_ID_LENGTH = 64;
-    /// Running tasks first, then the most recently updated.
+    /// Ranks matching tasks so that the maximum is a running task if possible, and then the most recently updated.
     private static final Comparator<Task> PREFERENCE = Comparator.<Task, Boolean>comparing(
                     task -> task.status().state() == TaskState.RUNNING)
             .thenComparing(task -> task.status().timestamp())
@@ -28,9 +27,11 @@ public final class TaskNames {
 
     private TaskNames() {}
 
-    /// A task and the id of its container.
+    /// A resolved task with its container's ID.
     public record Found(Task task, String container) {}
 
+    /// Resolves a task name, task ID or container ID; empty if no task with a container matches. A running task is
+    /// preferred among several matches.
     public static Optional<Found> find(View view, String name) {
         List<String> parts = List.of(name.split("\\.", -1));
         return parts.size() == 1 ? findById(view, name) : findByName(view, parts);
@@ -48,7 +49,9 @@ public final class TaskNames {
                                 && candidate.id().toString().startsWith(idPrefix)));
     }
 
-    /// @param place a slot, or the id of a global service's node
+    /// Returns whether a task matches the second part of a task name.
+    ///
+    /// @param place a slot number, or a node ID prefix for a global service
     private static boolean matchesSlotOrNode(Task task, String place) {
         return task.origin().slot() == Task.Origin.GLOBAL
                 ? !place.isEmpty()
@@ -72,7 +75,8 @@ public final class TaskNames {
                         .filter(containerId -> containerId.startsWith(id))
                         .isPresent())
                 .toList();
-        // Nodes report these ids, and a compromised one may claim another's container to get its input.
+        // Nodes report these IDs, and a compromised node could claim another node's container to capture the
+        // container's input.
         return claiming.size() == 1 ? bestMatch(claiming, _ -> true) : Optional.empty();
     }
 

@@ -15,15 +15,17 @@ import java.util.stream.Stream;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/// `/panal/users`.
+/// Handles the `/panal/users` routes, which list, create, update and remove the swarm's users.
 public final class UserCalls {
     private static final String NAME_PATTERN = "[a-zA-Z0-9][a-zA-Z0-9_.-]{0,63}";
     private static final int LIST_ENTRIES_MAX = 1000;
 
     private UserCalls() {}
 
+    /// The request body that creates or updates a user; both fields are required.
     private record Body(Optional<User.Rights> rights, Optional<User.Key> key) {}
 
+    /// Serializes a user with the rights, the effective feature grants and the key's metadata.
     public static ObjectNode toJson(User user) {
         ObjectNode node = JsonNodeFactory.instance
                 .objectNode()
@@ -107,7 +109,8 @@ public final class UserCalls {
                 grants.features().orElse(List.of()),
                 String.join("|", Grant.words()),
                 "grant: choose from " + String.join(", ", Grant.words()));
-        // A client of an earlier release names no features: a new key gets none, and an existing one keeps its own.
+        // A client of an earlier release sends no features: a new user gets none, and an existing user keeps the
+        // stored features.
         List<Grant> features = grants.features().isPresent()
                 ? rights.features()
                 : context.view()

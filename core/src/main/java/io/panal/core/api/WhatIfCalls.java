@@ -8,9 +8,12 @@ import io.panal.core.whatif.Forecast;
 import java.util.List;
 import java.util.Optional;
 
-/// `GET /panal/nodes/{id}/what-if`. With `drain` it asks about a drain, and `brief` leaves out the notes.
+/// Handles `GET /panal/nodes/{id}/what-if`, which forecasts the effects of losing a node. The parameter `drain`
+/// forecasts a drain instead, and `brief` omits the notes.
 final class WhatIfCalls {
-    /// @param partial whether it covers only the stacks that a user sees
+    /// The response body with the predicted consequences of losing or draining a node.
+    ///
+    /// @param partial whether the forecast covers only the stacks that the user may see
     record ForecastResponse(String id, String hostname, boolean survives, boolean partial, List<Consequence> consequences) {}
 
     private WhatIfCalls() {}
@@ -35,7 +38,8 @@ final class WhatIfCalls {
         });
     }
 
-    /// Each user may list the managers and the addresses.
+    /// Returns a consequence as the requesting user may see it; empty if hidden. Consequences for managers and
+    /// addresses stay visible, because every user may list both.
     private static Optional<Consequence> filterForUser(Consequence consequence, RequestContext context) {
         if (context.visibility().isEmpty()) {
             return Optional.of(consequence);

@@ -47,34 +47,36 @@ import tools.jackson.databind.type.LogicalType;
 import tools.jackson.dataformat.smile.SmileMapper;
 import tools.jackson.dataformat.smile.SmileWriteFeature;
 
-/// Converts records to JSON, as the Engine API writes it, and to Smile for the log, snapshots and links.
+/// Serializes records as the Engine API's JSON, or as Smile for the Raft log, snapshots and links between nodes.
 ///
-/// Missing collections and texts are read as empty ones. Durations are nanoseconds, instants are RFC 3339. A
-/// number is not accepted as a text, nor a text as a number.
+/// Missing collections and strings are read as empty. Durations are nanoseconds, and instants follow RFC 3339.
+/// Numbers and strings are never coerced into each other.
 public final class Codec {
-    /// The Engine API's JSON; as in Docker, names are not case-sensitive.
+    /// The codec for the Engine API's JSON; as in Docker, field names are case-insensitive.
     public static final Codec JSON =
             new Codec(buildMapper(JsonMapper.builder().enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_PROPERTIES)));
 
-    /// The compact binary format, with the same field names.
+    /// The codec for the compact binary format Smile, with the same field names as in JSON.
     ///
-    /// Half of a surrogate pair, which JSON can express and UTF-8 cannot, becomes U+FFFD, as in Docker.
+    /// An unpaired surrogate, which JSON can express and UTF-8 cannot, becomes U+FFFD, as in Docker.
     public static final Codec BINARY =
             new Codec(buildMapper(SmileMapper.builder().enable(SmileWriteFeature.LENIENT_UTF_ENCODING)));
 
-    /// The most memory that a worker's message may take as objects: enough for reports about 8,000 tasks.
+    /// Limits the heap that a worker's message may take once deserialized: enough for reports about 8,000 tasks.
     public static final int MEMORY_BYTES_MAX = 16 << 20;
 
-    /// What a record or a map takes in memory, with the empty values of its missing fields.
+    /// The estimated heap size of a record or map, including the empty values of missing fields.
     private static final int OBJECT_BYTES = 96;
 
-    /// What a text, a number, a list or an entry of a map takes beside its characters.
+    /// The estimated heap overhead of a string, number, list or map entry, excluding characters.
     private static final int VALUE_BYTES = 48;
 
-    /// A shorter name is usually that of a record's field, which takes no memory.
+    /// The length up to which a property name is assumed to be a record's field name, whose characters take no
+    /// heap.
     private static final int FIELD_CHARACTERS_MAX = 32;
 
-    /// An image's label may be as long; decoding a text takes six bytes for each character.
+    /// Limits the length of a string in a worker's message. An image's label may be this long; decoding takes six
+    /// bytes per character.
     private static final int TEXT_CHARACTERS_MAX = 1 << 20;
 
     private static final ApiNamingStrategy SPELLING = new ApiNamingStrategy();
@@ -123,32 +125,36 @@ public final class Codec {
                 .build();
     }
 
-    /// An instant in both formats: like Go's `time.RFC3339Nano`, without zeros at the end of the fraction.
+    /// Formats an instant as both codecs do: like Go's `time.RFC3339Nano`, without trailing zeros in the fraction.
     public static String formatInstant(Instant moment) {
         return InstantTexts.format(moment);
     }
 
-    /// The field name of a record's component in both formats.
+    /// Returns the serialized field name of a record component, which is the same in both formats.
     public static String nameOf(RecordComponent component) {
         JsonProperty annotation = component.getAccessor().getAnnotation(JsonProperty.class);
         return annotation == null ? SPELLING.translate(component.getName()) : annotation.value();
     }
 
-    /// For values that are too large for one array. The caller brings the stream, and closes it.
+    /// Returns a writer for streaming values that are too large for a byte array. The caller supplies and closes
+    /// the stream.
     public ObjectWriter writer() {
         return mapper.writer().without(StreamWriteFeature.AUTO_CLOSE_TARGET);
     }
 
-    /// Reads what [#writer()] has written.
+    /// Returns a reader for streams that [#writer()] has produced. The caller closes the stream.
     public ObjectReader reader() {
         return mapper.reader().without(StreamReadFeature.AUTO_CLOSE_SOURCE);
     }
 
+    /// Serializes a value to a byte array in this codec's format.
     public byte[] write(Object value) {
         return mapper.writeValueAsBytes(value);
     }
 
-    /// @throws Malformed if the bytes do not contain such a record
+    /// Deserializes a value, ignoring unknown fields.
+    ///
+    /// @throws Malformed if the bytes do not contain a value of the type
     public <T> T read(byte[] bytes, Class<T> type) {
         try {
             return mapper.readValue(bytes, type);
@@ -157,18 +163,20 @@ public final class Codec {
         }
     }
 
-    /// Reads what a worker sent.
+    /// Deserializes an untrusted message from a worker, after checking the memory limits.
     ///
     /// @throws Malformed as [#measure] and [MeasuredMessage#read] do
     public <T> T readLimited(byte[] bytes, Class<T> type) {
         return measure(bytes).read(type);
     }
 
-    /// Finds out what a worker's message would take in memory, without making its objects. Its length says little:
-    /// a value of one byte may become objects of a hundred, and Smile can name one long text many times.
+    /// Estimates the heap that a worker's message would take, without deserializing the message.
+    ///
+    /// The encoded length is a poor guide: a single byte may become a hundred bytes of objects, and Smile can
+    /// refer to the same long string many times.
     ///
     /// @throws Malformed if the bytes are not in this format, would take more than [#MEMORY_BYTES_MAX], or contain
-    ///     a text of more than 2^20 characters
+    ///     a string of more than 2^20 characters
     public MeasuredMessage measure(byte[] bytes) {
         try (JsonParser parser = limitedParserFactory.createParser(ObjectReadContext.empty(), bytes)) {
             int memory = 0;
@@ -199,13 +207,13 @@ public final class Codec {
                 }
                 yield VALUE_BYTES + 2 * parser.getStringLength();
             }
-            // No record has such a field, and a parser makes room for it before it has seen its bytes.
+            // No record has a binary field, and the parser allocates the declared size before reading the bytes.
             case VALUE_EMBEDDED_OBJECT -> throw new StreamReadException("it has binary data");
             default -> VALUE_BYTES;
         };
     }
 
-    /// A worker's message that is within the limits.
+    /// A worker's serialized message whose estimated heap size is within the limits.
     public final class MeasuredMessage {
         private final byte[] bytes;
         private final int memoryBytes;
@@ -215,21 +223,24 @@ public final class Codec {
             this.memoryBytes = memoryBytes;
         }
 
-        /// About what its objects take, rather more than less; at most [#MEMORY_BYTES_MAX].
+        /// Returns a conservative estimate of the deserialized message's heap size; at most
+        /// [#MEMORY_BYTES_MAX].
         public int memoryBytes() {
             return memoryBytes;
         }
 
-        /// @throws Malformed if it is no such record
+        /// Deserializes the measured message.
+        ///
+        /// @throws Malformed if the message is null or not of the type
         public <T> T read(Class<T> type) {
             return Optional.ofNullable(Codec.this.read(bytes, type))
                     .orElseThrow(() -> new Malformed(new StreamReadException("it is null")));
         }
     }
 
-    /// Reads text that a person wrote, and rejects unknown fields.
+    /// Deserializes hand-written input, rejecting unknown fields and trailing content with readable messages.
     ///
-    /// @throws Malformed if the bytes do not contain such a record, or contain fields that it does not have
+    /// @throws Malformed if the bytes do not match the type exactly
     public <T> T readStrict(byte[] bytes, Class<T> type) {
         try {
             return mapper.readerFor(type)
@@ -264,7 +275,9 @@ public final class Codec {
         return mapper.valueToTree(value);
     }
 
-    /// @throws Malformed if the bytes are not JSON
+    /// Parses bytes into a JSON tree.
+    ///
+    /// @throws Malformed if the bytes are not valid in this codec's format
     public JsonNode parse(byte[] bytes) {
         try {
             return mapper.readTree(bytes);
@@ -273,7 +286,9 @@ public final class Codec {
         }
     }
 
-    /// @throws Malformed if the tree does not match the record
+    /// Deserializes a JSON tree into a value of a type.
+    ///
+    /// @throws Malformed if the tree does not match the type
     public <T> T bind(JsonNode tree, Class<T> type) {
         try {
             return mapper.treeToValue(tree, type);
@@ -282,7 +297,7 @@ public final class Codec {
         }
     }
 
-    /// The input does not match the expected type. Users may see the message.
+    /// Signals input that cannot be parsed or does not match the expected type. The message may be shown to users.
     public static final class Malformed extends RuntimeException {
         private static final long serialVersionUID = 1;
 
@@ -295,6 +310,7 @@ public final class Codec {
         }
     }
 
+    /// The Jackson module that holds Panal's serializers and installs [RecordConstructors].
     private static final class CodecModule extends SimpleModule {
         private static final long serialVersionUID = 1;
 
@@ -305,6 +321,7 @@ public final class Codec {
         }
     }
 
+    /// Writes a duration as an integer number of nanoseconds, as Go does.
     private static final class DurationSerializer extends StdSerializer<Duration> {
         DurationSerializer() {
             super(Duration.class);
@@ -316,6 +333,7 @@ public final class Codec {
         }
     }
 
+    /// Reads a duration from an integer number of nanoseconds.
     private static final class DurationDeserializer extends StdDeserializer<Duration> {
         DurationDeserializer() {
             super(Duration.class);
@@ -330,7 +348,7 @@ public final class Codec {
         }
     }
 
-    /// Writes numbers as Go does: without a decimal point if they are whole.
+    /// Writes a double as Go does: whole numbers have no decimal point.
     private static final class GoDoubleSerializer extends StdSerializer<Double> {
         GoDoubleSerializer() {
             super(Double.class);
@@ -346,6 +364,7 @@ public final class Codec {
         }
     }
 
+    /// Writes an instant in the format of Go's `time.RFC3339Nano`.
     private static final class Rfc3339Serializer extends StdSerializer<Instant> {
         Rfc3339Serializer() {
             super(Instant.class);
@@ -357,7 +376,7 @@ public final class Codec {
         }
     }
 
-    /// Clients send Go's zero time, in year 1, for "never".
+    /// Reads an RFC 3339 timestamp, including Go's zero time in year 1, which clients send for "never".
     private static final class Rfc3339Deserializer extends StdDeserializer<Instant> {
         Rfc3339Deserializer() {
             super(Instant.class);

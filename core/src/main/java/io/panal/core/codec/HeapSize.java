@@ -9,12 +9,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The estimated size of a tree of records, collections and texts on the heap.
+/// The estimated heap size of a tree of records, collections and strings.
 ///
 /// The estimate follows each record's components by reflection, so a new field counts without a change here.
 ///
-/// @param bytes the heap that the tree takes with compressed references; a shared part counts at each use
-/// @param values the records, list elements and map entries in the tree, which decide the CPU time of a pass over it
+/// @param bytes the heap size with compressed references; a shared part counts at each use
+/// @param values the number of records, list elements and map entries, which determines the CPU time of a
+///     traversal
 public record HeapSize(long bytes, long values) {
     private static final int OBJECT_BYTES = 16;
     private static final int REFERENCE_BYTES = 4;
@@ -22,7 +23,8 @@ public record HeapSize(long bytes, long values) {
     private static final int MAP_BYTES = 192;
     private static final int MAP_ENTRY_BYTES = 40;
     private static final int LATIN_1_MAX = 0xff;
-    /// A longer text is the base 64 of a file, and needs no search for two-byte characters.
+    /// The longest string that is scanned for two-byte characters. A longer string is assumed to be a file in
+    /// Base64.
     private static final int SCANNED_CHARACTERS_MAX = 64 << 10;
 
     private static final ClassValue<List<Method>> ACCESSORS = new ClassValue<>() {
@@ -36,7 +38,7 @@ public record HeapSize(long bytes, long values) {
         }
     };
 
-    /// Measures some trees together, in a time that is proportional to their size.
+    /// Estimates the combined heap size of object trees, in linear time.
     public static HeapSize of(Object... trees) {
         var accumulator = new SizeAccumulator();
         for (Object tree : trees) {
@@ -45,6 +47,7 @@ public record HeapSize(long bytes, long values) {
         return new HeapSize(accumulator.bytes, accumulator.values);
     }
 
+    /// Adds up the estimated bytes and the number of values while traversing an object tree.
     private static final class SizeAccumulator {
         private long bytes;
         private long values;

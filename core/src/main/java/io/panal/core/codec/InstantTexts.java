@@ -6,10 +6,10 @@ import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 
-/// Reads and writes instants as Go's `time.RFC3339Nano` does: without zeros at the end of the fraction.
+/// Parses and formats instants like Go's `time.RFC3339Nano`: without trailing zeros in the fraction.
 ///
-/// Each task in the log has four of them. The usual form is handled here, because the JDK's general formatter is
-/// slow; all other forms go to the JDK.
+/// Each task in the Raft log has four instants. The common UTC form has a fast path here, because the JDK's
+/// general formatter is slow; the JDK handles all other forms.
 final class InstantTexts {
     private static final String TEMPLATE = "0000-00-00T00:00:00.000000000";
     private static final int DECIMAL_POINT_INDEX = TEMPLATE.indexOf('.');
@@ -39,13 +39,16 @@ final class InstantTexts {
         return new String(text, 0, end + 1);
     }
 
+    /// Writes a number's decimal digits right-aligned, so that the last digit precedes the index `end`.
     private static void putDigits(int number, char[] text, int end) {
         for (int rest = number, at = end - 1; rest > 0; rest /= 10, at--) {
             text[at] = (char) ('0' + rest % 10);
         }
     }
 
-    /// @throws DateTimeException if the text is no time of RFC 3339
+    /// Parses an RFC 3339 timestamp with any offset.
+    ///
+    /// @throws DateTimeException if the string is not such a timestamp
     static Instant parse(String text) {
         if (!matchesUtcTemplate(text)) {
             return OffsetDateTime.parse(text).toInstant();
@@ -71,7 +74,7 @@ final class InstantTexts {
         return matches;
     }
 
-    /// Missing digits of the fraction count as zeros.
+    /// Parses the decimal digits in a range of a timestamp. Missing digits of the fraction count as zeros.
     private static int parseDigits(String text, int from, int to) {
         int number = 0;
         for (int at = from; at < to; at++) {

@@ -8,12 +8,13 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 
-/// Reads JSON without data binding, whose classes a short command would have to load at each start.
+/// Parses JSON into plain maps and lists without Jackson's data binding, whose classes a short CLI command would
+/// have to load at each start.
 public final class JsonTrees {
     private JsonTrees() {}
 
-    /// The value that begins at the parser's current token: a `Map` in the order of the text, a `List`, `String`,
-    /// `Long`, `BigInteger`, `Double` or `Boolean`. Null stands for JSON's null, and for the end of the input.
+    /// Reads the value at the parser's current token as a `Map` in document order, a `List`, `String`, `Long`,
+    /// `BigInteger`, `Double` or `Boolean`. Returns null for JSON's null and at the end of the input.
     ///
     /// @throws tools.jackson.core.JacksonException if the input is not JSON
     public static @Nullable Object readValue(JsonParser parser) {

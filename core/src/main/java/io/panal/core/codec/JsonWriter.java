@@ -5,7 +5,8 @@ import java.util.Collection;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Writes one tree of [JsonTrees] as Go's `encoding/json` does.
+/// Serializes a tree of plain maps and lists, as read by [JsonTrees], with the formatting of Go's `encoding/json`.
+/// An instance writes a single document.
 public final class JsonWriter {
     private static final String HEXADECIMAL = "0123456789abcdef";
 
@@ -14,12 +15,16 @@ public final class JsonWriter {
     private final boolean escapesMarkup;
     private int depth;
 
+    /// Creates a writer for a single document.
+    ///
+    /// @param indentation the indentation per level; empty for compact output
     /// @param escapesMarkup whether `<`, `>` and `&` are escaped
     public JsonWriter(String indentation, boolean escapesMarkup) {
         this.indentation = indentation;
         this.escapesMarkup = escapesMarkup;
     }
 
+    /// Returns the JSON for a value. Call only once per instance, because the output accumulates.
     public String write(@Nullable Object value) {
         writeValue(value);
         return out.toString();

@@ -11,38 +11,44 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// A directory or a file as the content of one config or secret. A task gets the files instead of the bytes.
+/// An archive of a directory or file that is stored as the content of a config or secret. A task gets the unpacked
+/// files.
 ///
-/// The form has no times and no compression, so that the same files give the same bytes on every host. No path
-/// leads out of the tree or through a link.
+/// The format has no timestamps and no compression, so the same files yield the same bytes on every host. No path
+/// leads out of the tree or through a symlink.
 ///
-/// @param entries first the top, whose path is empty; each other one comes after its directory
+/// @param entries the root entry with an empty path, then the other entries, each after its parent directory
 public record PackedFiles(List<Entry> entries) {
-    /// Each file takes a page of a node's memory, however small it is.
+    /// Limits the entries of an archive, because even a tiny file takes a page of a node's memory.
     public static final int ENTRIES_MAX = 2000;
 
     private static final byte[] MAGIC = "\0panal files 1\n".getBytes(UTF_8);
     private static final int PERMISSION_MASK = 0777;
 
+    /// The file type of an archive entry, which is stored as the constant's first letter.
     public enum Kind {
         DIRECTORY,
         FILE,
         LINK
     }
 
+    /// The numeric UID and GID of an archive entry.
     public record Owner(int user, int group) {
         public static final Owner ROOT = new Owner(0, 0);
     }
 
-    /// @param path below the top, such as `css/site.css`
-    /// @param content the content of a file, or the target of a link; must not be changed
+    /// A file, directory or symlink in the archive.
+    ///
+    /// @param path the path relative to the root, such as `css/site.css`
+    /// @param content the file's content or the symlink's target; must not be modified
     @SuppressWarnings("ArrayRecordComponent")
     public record Entry(String path, Kind kind, int mode, Owner owner, byte[] content) {
-        /// The size of the packed entry.
+        /// Returns the size of this entry when serialized.
         public int bytes() {
             return 1 + 5 * Integer.BYTES + path.getBytes(UTF_8).length + content.length;
         }
 
+        /// Returns whether both entries have the same type, mode, owner and content; the path is ignored.
         public boolean isSameAs(Entry other) {
             return kind == other.kind
                     && mode == other.mode
@@ -51,7 +57,9 @@ public record PackedFiles(List<Entry> entries) {
         }
     }
 
-    /// @throws IllegalArgumentException if the entries are not one tree
+    /// Validates that the entries form a single tree with safe paths and plain permission bits.
+    ///
+    /// @throws IllegalArgumentException if an entry is invalid, or there are no or too many entries
     public PackedFiles {
         entries = List.copyOf(entries);
         if (entries.isEmpty() || entries.size() > ENTRIES_MAX) {
@@ -66,6 +74,7 @@ public record PackedFiles(List<Entry> entries) {
         }
     }
 
+    /// Returns whether an entry has a safe file name, and a parent that was already listed as a directory.
     private static boolean isValidChild(Entry entry, Map<String, Kind> seen) {
         int slash = entry.path().lastIndexOf('/');
         String name = entry.path().substring(slash + 1);
@@ -79,12 +88,15 @@ public record PackedFiles(List<Entry> entries) {
         return new IllegalArgumentException("the packed files of a config or secret are damaged: " + reason);
     }
 
+    /// Returns whether the content of a config or secret begins with this archive format's magic bytes.
     public static boolean isPacked(byte[] content) {
         return Arrays.equals(content, 0, Math.min(content.length, MAGIC.length), MAGIC, 0, MAGIC.length);
     }
 
-    /// @return empty for the content of an ordinary config or secret
-    /// @throws IllegalArgumentException if it is damaged
+    /// Parses the content of a config or secret as an archive.
+    ///
+    /// @return empty for an ordinary config or secret
+    /// @throws IllegalArgumentException if the archive is corrupt
     public static Optional<PackedFiles> of(byte[] content) {
         if (!isPacked(content)) {
             return Optional.empty();
@@ -127,6 +139,7 @@ public record PackedFiles(List<Entry> entries) {
         return piece;
     }
 
+    /// Serializes the archive as the content of a config or secret.
     public byte[] serialize() {
         ByteBuffer out = ByteBuffer.allocate(
                 MAGIC.length + entries.stream().mapToInt(Entry::bytes).sum());
@@ -140,6 +153,7 @@ public record PackedFiles(List<Entry> entries) {
         return out.array();
     }
 
+    /// Returns the archive's root entry: the packed directory or single file.
     public Entry root() {
         return entries.getFirst();
     }

@@ -8,9 +8,9 @@ import tools.jackson.databind.deser.ValueInstantiator;
 import tools.jackson.databind.deser.ValueInstantiators;
 import tools.jackson.databind.deser.std.StdValueInstantiator;
 
-/// Creates records by calling their constructors directly.
+/// Makes Jackson instantiate records by calling the constructor directly.
 ///
-/// Jackson 3 adapts a method handle again for each record, which takes a third of the time to read a task.
+/// Jackson 3 adapts a method handle anew for each record, which takes a third of the time to read a task.
 final class RecordConstructors extends ValueInstantiators.Base {
     @Override
     public ValueInstantiator modifyValueInstantiator(
@@ -23,6 +23,7 @@ final class RecordConstructors extends ValueInstantiators.Base {
                 : defaultInstantiator;
     }
 
+    /// Instantiates a record by reflection, and falls back to Jackson's instantiator to report a failure.
     private static final class ReflectiveInstantiator extends StdValueInstantiator {
         private final Constructor<?> constructor;
 

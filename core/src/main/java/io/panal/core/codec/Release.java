@@ -14,13 +14,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Compares releases, so that nodes of different releases can work in one swarm during an upgrade.
+/// Compares Panal versions and finds the version that a value requires, so that nodes of different releases can
+/// share a swarm during an upgrade.
 public final class Release {
-    /// The release of this program.
+    /// The version of this build of Panal.
     public static final String CURRENT = "0.3.1";
 
-    /// Whether values of a class can contain anything newer than the first release. Most cannot, and need no
-    /// search.
+    /// Caches whether values of a class can contain anything annotated with [Since]. Most classes cannot, and need
+    /// no traversal.
     private static final ClassValue<Boolean> MAY_BE_NEWER = new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
@@ -28,7 +29,8 @@ public final class Release {
         }
     };
 
-    /// The JDK creates them and their accessors anew at each call.
+    /// Caches each record class's components, because the JDK recreates the components and accessors on every
+    /// call.
     private static final ClassValue<List<RecordComponent>> COMPONENTS = new ClassValue<>() {
         @Override
         protected List<RecordComponent> computeValue(Class<?> type) {
@@ -38,17 +40,20 @@ public final class Release {
 
     private Release() {}
 
-    /// The oldest release that can read all of `value`, according to the annotations [Since].
+    /// Returns the oldest release that can read all of a value, according to the [Since] annotations.
     ///
-    /// @return empty if every release can
+    /// @return empty if every release can read the value
     public static Optional<String> neededBy(Object value) {
         Set<String> marks = new LinkedHashSet<>();
         collectSinceVersions(value, marks);
         return marks.stream().max(Comparator.comparing(Version::parse));
     }
 
-    /// @param release such as `0.2.0`; empty for the first release
-    /// @return true also for a text that is no version, which a faulty node may report
+    /// Returns whether `release` precedes `other`. A malformed `release`, which a faulty node may report, counts
+    /// as older.
+    ///
+    /// @param release a version such as `0.2.0`; empty for the first release
+    /// @param other the version to compare with; if empty, the result is false
     public static boolean isOlder(String release, String other) {
         if (other.isEmpty()) {
             return false;
@@ -61,9 +66,9 @@ public final class Release {
         }
     }
 
-    /// Stops a node that is too old to read what a newer node has written.
+    /// Stops a node that is too old to read the data of a newer node.
     ///
-    /// @param needed the oldest release that can read it; empty if all can
+    /// @param needed the oldest release that can read the data; empty if every release can
     /// @throws IllegalStateException if this program is older
     public static void requireAtLeast(String needed) {
         if (isOlder(CURRENT, needed)) {
@@ -95,7 +100,7 @@ public final class Release {
         }
     }
 
-    /// @return empty if the value is the default that an older release assumes
+    /// Returns a record component's value; empty if the value is the default that an older release assumes.
     private static Optional<Object> nonDefaultValue(RecordComponent component, Record record) {
         try {
             component.getAccessor().trySetAccessible();
@@ -117,6 +122,7 @@ public final class Release {
         };
     }
 
+    /// Returns whether a type, or any type reachable through components and subtypes, carries [Since].
     private static boolean hasSinceAnnotation(Type type, Set<Type> seen) {
         return switch (type) {
             case ParameterizedType generic ->

@@ -6,14 +6,14 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/// The first release that writes this component of a record, or this kind of a sealed type.
+/// Marks a record component, or a case of a sealed type, with the first release that writes the element.
 ///
-/// Older members of a swarm would ignore it, and their state would differ from that of newer members. Therefore
-/// the leader refuses commands that need it while the swarm has older members; [Release#neededBy] finds it.
+/// Older swarm members would ignore the element, and so diverge from newer members. The leader therefore rejects
+/// commands that need the element while the swarm has older members; see [Release#neededBy].
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.RECORD_COMPONENT, ElementType.TYPE})
 public @interface Since {
-    /// For example `0.2.0`.
+    /// Returns the version that introduced the annotated element, such as `0.2.0`.
     String value();
 }

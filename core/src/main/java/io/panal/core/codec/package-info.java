@@ -1,7 +1,8 @@
-/// Converts records to bytes and back: to the Engine API's JSON, and to a compact binary format for the log,
-/// snapshots and links. Start at [Codec].
+/// Serializes and deserializes records: as the Engine API's JSON, and in a compact binary format for the Raft log,
+/// snapshots and links between nodes. Start at [Codec].
 ///
-/// **Invariant:** this package has no code for a particular record; annotations on records describe exceptions.
+/// **Invariant:** this package has no code for any particular record; annotations on the records describe the
+/// exceptions.
 @NullMarked
 package io.panal.core.codec;
 

@@ -1,6 +1,7 @@
 package io.panal.core.decision;
 
-/// Says why a moving address has a new holder, as far as the leader knows when that holder reports it.
+/// The reason why a moving (floating) IP address has a new holder, as far as the leader can determine when the new
+/// holder reports.
 public enum AddressReason {
     NO_HOLDER("it had no known holder"),
     HOLDER_DOWN("its holder is down"),
@@ -14,6 +15,7 @@ public enum AddressReason {
         this.sentence = sentence;
     }
 
+    /// Returns the reason as a phrase for the log and the decision history.
     public String sentence() {
         return sentence;
     }

@@ -4,78 +4,81 @@ import io.panal.core.model.Service;
 import io.panal.core.model.Volume;
 import java.time.Duration;
 
-/// A decision is something that the leader does to the swarm, with the reason for it.
+/// An action that the leader takes on the swarm, such as a rollback or failover, with the reason.
 ///
-/// A step passes it to `Turn.decide`. It is logged and recorded only if the turn is committed. Nodes appear by
-/// their host names, because the history outlives them.
+/// A step of the leader's turn passes the decision to `Turn.decide`. The decision is logged and recorded only if
+/// the turn is committed. Nodes appear by hostname, because the history outlives the nodes.
 public sealed interface Decision {
-    /// This is the reason of whatever a user's command has caused.
+    /// The reason string for every decision that a user's command has caused.
     String USER_REQUEST = "a user asked for it";
 
-    /// A node counts as down from now on.
+    /// Records that the leader has marked a node as down.
     record NodeDown(String node, String reason) implements Decision {}
 
-    /// A node that was down is ready again.
+    /// Records that a node that was down is ready again.
     record NodeBack(String node) implements Decision {}
 
-    /// A moving address has a new holder. The candidates elect it by VRRP, and the leader records their report.
+    /// Records that a moving (floating) IP address has a new holder. The candidate nodes elect the holder by VRRP,
+    /// and report the result to the leader.
     ///
-    /// @param from the previous holder; empty if none is known
+    /// @param from the previous holder; empty if unknown
     record AddressMove(String address, String from, String to, AddressReason reason) implements Decision {}
 
-    /// Tasks of a service have got successors, outside an update.
+    /// Records that tasks of a service were replaced outside an update.
     ///
-    /// @param node the node that they had to leave; empty if there are several, or if they ended by themselves
-    /// @param error the error of the last one; empty if it has none
+    /// @param node the node that the tasks had to leave; empty for several nodes, or if the tasks exited
+    ///     spontaneously
+    /// @param error the last task's error; empty if none
     record Replacement(Service service, int tasks, ReplacementReason reason, String node, String error)
             implements Decision {
-        /// Adds later replacements with the same service and reason.
+        /// Merges a later replacement with the same service and reason: adds the task counts, and keeps the
+        /// later error.
         public Replacement plus(Replacement later) {
             return new Replacement(
                     service, tasks + later.tasks, reason, node.equals(later.node) ? node : "", later.error);
         }
     }
 
-    /// A service has another count of replicas.
+    /// Records a change of a service's replica count.
     record Scale(Service service, long from, long to, String reason) implements Decision {}
 
-    /// A service returns to its previous spec.
+    /// Records that a service is rolled back to the previous spec.
     ///
-    /// @param error the error of the task that has ended the update; empty if there is none
+    /// @param error the error of the task that failed the update; empty if none
     record Rollback(Service service, String reason, String error, Initiator by) implements Decision {}
 
-    /// A user has returned a stack to an earlier release.
+    /// Records that a user has rolled a stack back to an earlier release.
     record StackRollback(String stack, int release) implements Decision {}
 
-    /// An update or a rollback has failed, and waits for a user.
+    /// Records that a failed update or rollback is paused until a user intervenes.
     ///
-    /// @param error the error of the task that has ended it; empty if there is none
+    /// @param error the error of the task that caused the pause; empty if none
     record UpdatePause(Service service, boolean isRollback, String reason, String error) implements Decision {}
 
-    /// Running tasks of a service begin to move to other nodes.
+    /// Records that a rebalance begins to move a service's running tasks to other nodes.
     record RebalanceStart(Service service, int tasks, Initiator by) implements Decision {}
 
-    /// The standby of a volume has become the volume.
+    /// Records that a volume has failed over to its standby (the replica on another node).
     ///
     /// @param loss the period whose writes may be lost; zero if no write is lost
     record Failover(Volume volume, String from, String to, VolumeReason reason, Duration loss, Initiator by)
             implements Decision {}
 
-    /// A volume has moved to another node with all its data.
+    /// Records that a volume has moved to another node without data loss.
     record Move(Volume volume, String from, String to, VolumeReason reason) implements Decision {}
 
-    /// A volume has returned from its standby's node to its previous owner.
+    /// Records a failback: a volume has returned from the standby's node to the previous owner.
     record FailoverUndone(Volume volume, String from, String to, VolumeReason reason) implements Decision {}
 
-    /// The owner of a volume is lost, and the standby does not take over yet.
+    /// Records that a volume's owner is lost, but the failover to the standby has to wait.
     ///
-    /// A step may repeat this in each turn: it is recorded once for each outage and reason.
+    /// A step may repeat this decision in each turn; the history has a single entry per outage and reason.
     ///
-    /// @param node the host name of the lost owner
-    /// @param reason a sentence that stays the same while the cause does, so it must not contain a countdown
+    /// @param node the hostname of the lost owner
+    /// @param reason a sentence that is stable for the same cause, and so must not contain a countdown
     record FailoverPostponed(Volume volume, String node, String reason) implements Decision {}
 
-    /// Says who has asked for a decision.
+    /// The origin of a decision: the leader's automation, or a user's command.
     enum Initiator {
         LEADER,
         USER

@@ -12,25 +12,26 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.pcollections.TreePMap;
 
-/// The history holds the leader's latest decisions, as an immutable part of the replicated state.
+/// The bounded history of the leader's latest decisions, as an immutable part of the replicated state.
 ///
-/// Nothing but the history itself may depend on it: a manager lacks what was decided while it ran a release
-/// before 0.3.1.
+/// No other state may depend on the history: a manager lacks the decisions that were made while the manager ran a
+/// release before 0.3.1.
 public final class DecisionHistory {
-    /// Limits the entries of each category.
+    /// Limits the number of history entries in each category of decisions.
     public static final int CATEGORY_ENTRIES_MAX = 1_000;
 
-    /// In a full category, an owner with more entries loses its oldest one before any other owner does.
+    /// The fair share of entries per stack, node or address. In a full category, an owner above this share has
+    /// entries evicted before any other owner.
     private static final int OWNER_SHARE = 100;
 
     public static final DecisionHistory EMPTY = new DecisionHistory(TreePMap.empty(), 0);
 
-    /// Has each category's entries by owner (a stack, a node or an address), oldest first.
+    /// The entries of each category, by owner (a stack, node or address), oldest first.
     private final TreePMap<Category, TreePMap<String, List<SequencedEntry>>> categories;
 
     private final long nextSequenceNumber;
 
-    /// The number orders the entries, because the clocks of two leaders may differ.
+    /// A history entry with a sequence number for ordering, because the clocks of two leaders may differ.
     private record SequencedEntry(long number, DecisionEntry entry) {}
 
     private DecisionHistory(TreePMap<Category, TreePMap<String, List<SequencedEntry>>> categories, long additions) {
@@ -38,7 +39,7 @@ public final class DecisionHistory {
         this.nextSequenceNumber = additions;
     }
 
-    /// Returns all entries in the order of their last decisions.
+    /// Returns all entries, ordered by each entry's last decision, oldest first.
     public List<DecisionEntry> entries() {
         return categories.keySet().stream()
                 .flatMap(this::stream)
@@ -47,6 +48,7 @@ public final class DecisionHistory {
                 .toList();
     }
 
+    /// Counts the history entries of a category that satisfy a condition.
     public long count(Category category, Predicate<DecisionEntry> condition) {
         return stream(category).map(SequencedEntry::entry).filter(condition).count();
     }
@@ -79,7 +81,8 @@ public final class DecisionHistory {
                 .findFirst();
     }
 
-    /// Adds entries. Each replaces an earlier state of its series.
+    /// Returns a history with entries added. An entry replaces the earlier version of the same series, or may
+    /// evict an old entry from a full category.
     public DecisionHistory withEntries(List<DecisionEntry> entries) {
         DecisionHistory next = this;
         for (DecisionEntry entry : entries) {
@@ -98,7 +101,8 @@ public final class DecisionHistory {
         return new DecisionHistory(categories.plus(category, continuesSeries ? owners : trim(owners)), nextSequenceNumber + 1);
     }
 
-    /// Removes one entry from a category that exceeds its limit.
+    /// Evicts an entry if a category exceeds the limit: the oldest entry of the owner furthest above the fair
+    /// share, or else the oldest overall.
     private static TreePMap<String, List<SequencedEntry>> trim(TreePMap<String, List<SequencedEntry>> owners) {
         if (owners.values().stream().mapToInt(List::size).sum() <= CATEGORY_ENTRIES_MAX) {
             return owners;

@@ -6,11 +6,12 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/// A summary is a [Decision] in words. The managers store it, so that each can show kinds that it does not know.
+/// A [Decision] rendered as strings. The managers store this form, so that any manager can display unknown kinds
+/// of decisions.
 ///
-/// @param action says what happened to the subject, such as `failed over`
-/// @param details has values such as `from`, `to` and `loss`, in the order in which they are shown
-/// @param isWarning is true if somebody should look at it
+/// @param action the event that happened to the subject, such as `failed over`
+/// @param details the values such as `from`, `to` and `loss`, in display order
+/// @param isWarning whether the decision needs an operator's attention
 public record DecisionSummary(
         Category category,
         Subject subject,
@@ -18,35 +19,38 @@ public record DecisionSummary(
         Map<String, String> details,
         String reason,
         boolean isWarning) {
-    /// Limits each text, because deployers and workers control parts of them.
+    /// Limits the length of each string in a summary, because deployers and workers control parts of the strings.
     static final int CHARACTERS_MAX = 300;
 
-    /// Each category has its own room in the history, so that frequent decisions never displace rare ones.
+    /// A group of decisions with a separate quota in the history, so that frequent decisions never evict rare
+    /// decisions.
     public enum Category {
         FAILOVER,
         POSTPONEMENT,
         /// Contains the decisions about nodes and moving addresses.
         NODE,
-        /// Contains rollbacks, paused updates, rebalances and moves.
+        /// Contains rollbacks, paused updates, rebalances and volume moves.
         CHANGE,
-        /// Contains replacements and scaling.
+        /// Contains task replacements and changes of replica counts.
         ROUTINE
     }
 
-    /// A subject is what a decision is about, with its name and stack at that time.
+    /// The object that a decision concerns, with the name and stack at that time.
     ///
-    /// @param type is `node`, `address`, `stack`, `service` or `volume`
-    /// @param stack is empty if the subject belongs to no stack
+    /// @param type the object kind: `node`, `address`, `stack`, `service` or `volume`
+    /// @param stack the object's stack; empty if none
     public record Subject(String type, String name, String stack) {
         public Subject {
             name = Printable.line(name, CHARACTERS_MAX);
             stack = Printable.line(stack, CHARACTERS_MAX);
         }
 
+        /// Returns the subject of a decision about the node with this hostname.
         public static Subject ofNode(String hostname) {
             return new Subject("node", hostname, "");
         }
 
+        /// Returns the subject of a decision about a moving (floating) IP address.
         public static Subject ofAddress(String address) {
             return new Subject("address", address, "");
         }
@@ -57,7 +61,7 @@ public record DecisionSummary(
         reason = Printable.line(reason, CHARACTERS_MAX);
     }
 
-    /// Formats the details as `key=value`.
+    /// Formats the details as space-separated `key=value` pairs.
     public String formatDetails() {
         return details.entrySet().stream()
                 .map(detail -> detail.getKey() + "=" + detail.getValue())

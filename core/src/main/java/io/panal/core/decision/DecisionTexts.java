@@ -13,11 +13,12 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/// Puts decisions into words, for the history and for the daemon's log.
+/// Renders the leader's decisions as strings for the history and the daemon's log.
 public final class DecisionTexts {
     private DecisionTexts() {}
 
-    /// Formats the line for the daemon's log. It omits a task's error, which may quote a command with a password.
+    /// Formats a decision for the daemon's log. A task's error is omitted, because the error may quote a command
+    /// with a password.
     public static String formatLogLine(Decision decision) {
         DecisionSummary summary = summarize(decision);
         String details = summary.details().isEmpty() ? "" : " " + summary.formatDetails();
@@ -32,6 +33,7 @@ public final class DecisionTexts {
                         summary.reason());
     }
 
+    /// Converts a decision to the stored summary: category, subject, action, details and reason.
     public static DecisionSummary summarize(Decision decision) {
         return switch (decision) {
             case Decision.NodeDown(String node, String reason) ->
@@ -86,7 +88,7 @@ public final class DecisionTexts {
         };
     }
 
-    /// Returns the error of the task that has caused a decision, or an empty text.
+    /// Returns the error of the task that caused a decision, or an empty string.
     static String findError(Decision decision) {
         return switch (decision) {
             case Decision.Replacement replacement -> replacement.error();
@@ -96,7 +98,8 @@ public final class DecisionTexts {
         };
     }
 
-    /// Rounds up to seconds, so that a small loss does not read as none.
+    /// Formats a failover's window of lost writes, rounded up to seconds so that a small loss does not appear as
+    /// none.
     private static String formatLoss(Duration loss) {
         Duration rounded = loss.plusSeconds(1).minusNanos(1).truncatedTo(ChronoUnit.SECONDS);
         return loss.isPositive() ? Durations.format(rounded.toNanos()) : "none";
@@ -111,7 +114,7 @@ public final class DecisionTexts {
         return new Subject("volume", volume.name(), volume.labels().getOrDefault(Deployment.STACK, ""));
     }
 
-    /// Collects the details of a summary, and omits empty ones.
+    /// Builds a [DecisionSummary], omitting empty details.
     private static final class Builder {
         private final Category category;
         private final Subject subject;

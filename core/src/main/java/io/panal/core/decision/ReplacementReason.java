@@ -1,6 +1,6 @@
 package io.panal.core.decision;
 
-/// Says why tasks were replaced. Only the sentence is stored, so a release may add constants.
+/// The reason why the leader replaced tasks. Only the sentence is stored, so a release may add constants.
 public enum ReplacementReason {
     FAILED("they failed"),
     REJECTED("their node could not start them"),
@@ -18,11 +18,12 @@ public enum ReplacementReason {
         this.sentence = sentence;
     }
 
+    /// Returns the reason as a phrase for the log and the decision history.
     public String sentence() {
         return sentence;
     }
 
-    /// Returns true if the tasks ended by themselves, which they may do on one node after the other.
+    /// Returns whether the tasks failed, were rejected or completed, which can recur on node after node.
     public boolean isExit() {
         return this == FAILED || this == REJECTED || this == COMPLETED;
     }

@@ -1,6 +1,7 @@
 package io.panal.core.decision;
 
-/// Says why a volume has changed its node. Only the sentence is stored, so a release may add constants.
+/// The reason why a pinned volume moved or failed over to another node. Only the sentence is stored, so a release
+/// may add constants.
 public enum VolumeReason {
     USER("a user asked for it"),
     DRAIN("its node is drained"),
@@ -17,6 +18,7 @@ public enum VolumeReason {
         this.sentence = sentence;
     }
 
+    /// Returns the reason as a phrase for the log and the decision history.
     public String sentence() {
         return sentence;
     }

@@ -1,6 +1,6 @@
-/// The leader's decisions, and the history that the managers keep of them. Start at [Decision].
+/// Models the leader's decisions, and the decision history that the managers keep. Start at [Decision].
 ///
-/// **Invariant:** a decision is about one node, service, volume or address, never about one task.
+/// **Invariant:** a decision concerns a node, service, volume or address, never a single task.
 @NullMarked
 package io.panal.core.decision;
 

@@ -19,15 +19,18 @@ import java.util.function.ToLongFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Judges what a spec becomes when its templates are filled in for each of its tasks.
+/// Limits the total size that a service's secrets, configs and templates reach when expanded for each task.
 public final class ExpansionBudget {
-    /// So that one deployer leaves most of the swarm's budget to others.
+    /// Limits the expanded templates of a deployer's stack, so that most of the swarm's budget remains for other
+    /// users.
     private static final int STACK_BYTES_MAX = 8 << 20;
 
-    /// A node writes a file once for each target, into its memory.
+    /// Limits the secrets and configs of a single task, in Base64. A node keeps a copy in memory for each target
+    /// path.
     private static final int FILES_BYTES_MAX = 64 << 20;
 
-    /// The same for all tasks of a deployer's stack, because no container's limit covers that memory.
+    /// Limits the secrets and configs of all tasks in a deployer's stack, because no container's memory limit
+    /// covers these copies.
     private static final int STACK_FILES_BYTES_MAX = 128 << 20;
 
     private static final int NAME_TEMPLATE_CHARACTERS_MAX = 256;
@@ -35,7 +38,8 @@ public final class ExpansionBudget {
 
     private ExpansionBudget() {}
 
-    /// Why the swarm cannot take this spec; empty if it can. It expands no template, and reads no other service.
+    /// Returns an error message if a spec's files or templates exceed the budget of a task or of the swarm;
+    /// otherwise empty. Expands no template, and reads no other service.
     public static Optional<String> refusal(ServiceSpec spec, View view) {
         TaskFileSizes files = TaskFileSizes.measure(spec.taskTemplate(), spec.labels(), view);
         if (files.copiedBytes() > FILES_BYTES_MAX) {
@@ -62,7 +66,8 @@ public final class ExpansionBudget {
                 : Optional.empty();
     }
 
-    /// What a deployer's stack would have beyond its share; empty if it fits.
+    /// Describes the template or file budget that a deployer's stack would exceed with this spec; empty if the
+    /// spec fits.
     public static Optional<String> excessOfStack(ServiceSpec spec, String stack, View view) {
         TaskTemplate template = TaskTemplate.forValidation(spec.labels()).withDeployerBudget();
         if (spec.taskTemplate().containerSpec().stream()
@@ -94,8 +99,8 @@ public final class ExpansionBudget {
                 : Optional.empty();
     }
 
-    /// Returns whether a template that the leader expands for each task or mount could take long. A sample would
-    /// not tell, because a condition can hide the work.
+    /// Returns whether a hostname or volume label has a template that could be slow for the leader to expand for
+    /// each task. A trial expansion would not suffice, because a condition can hide the work.
     private static boolean hasCostlyNameTemplate(ServiceSpec spec) {
         return Stream.concat(
                         spec.taskTemplate().containerSpec().map(ContainerSpec::hostname).stream(),
@@ -112,8 +117,8 @@ public final class ExpansionBudget {
         return "templates that become more than %d MiB for all tasks together".formatted(bytesMax >> 20);
     }
 
-    /// Returns the sum to which the services would grow; 0 if the change adds nothing, so that a service beyond a
-    /// budget can be scaled down.
+    /// Returns the services' total size after a change; 0 if the change adds nothing, so that a service over
+    /// budget can still be scaled down.
     private static long totalIfGrowing(
             long bytes, Optional<Service> previous, Collection<Service> services, ToLongFunction<Service> stored) {
         long growth =
@@ -121,8 +126,8 @@ public final class ExpansionBudget {
         return growth <= 0 ? 0 : growth + services.stream().mapToLong(stored).sum();
     }
 
-    /// Returns the bytes that nodes write for all tasks. An update may pause for ever, so tasks with larger files
-    /// count until they are replaced.
+    /// Returns the bytes of secrets and configs that nodes write for all of a service's tasks. An update may pause
+    /// indefinitely, so tasks with larger files count until replaced.
     private static long measureCopies(ServiceSpec spec, TaskFileSizes files, View view) {
         return spec.peakTasks(view.nodes().size()) * files.copiedBytes()
                 + totalOverLiveTasks(
@@ -132,7 +137,8 @@ public final class ExpansionBudget {
                                 0, view.footprints().filesOf(revision.id()).copiedBytes() - files.copiedBytes()));
     }
 
-    /// Returns what the templates would become. Tasks of earlier revisions get the new labels too while they run.
+    /// Returns the expanded size in bytes of a new spec's templates over all tasks. Running tasks of earlier
+    /// revisions count too, because the new labels also apply to those tasks.
     private static long measureTemplates(ServiceSpec spec, TaskFileSizes files, View view) {
         return Math.max(
                 Footprints.measureTemplates(spec, files, view.nodes().size()),
@@ -154,7 +160,7 @@ public final class ExpansionBudget {
                         revision -> view.footprints().filesOf(revision.id()).templateBytes()));
     }
 
-    /// Adds up a size over the live tasks of the stored service with this spec's name.
+    /// Adds up a per-task size over the live tasks of the stored service with this spec's name.
     private static long totalOverLiveTasks(ServiceSpec spec, View view, ToLongFunction<Revision> bytesOfTask) {
         long total = 0;
         for (Revision revision : view.serviceNamed(spec.name())

@@ -13,13 +13,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// The content of a task's secrets and configs for its node, with templates filled in.
+/// Collects the contents of a task's secrets and configs for the task's node, with templates expanded.
 public final class TaskPayloads {
     private TaskPayloads() {}
 
-    /// @return base 64, by id
-    /// @throws IllegalArgumentException if the templates exceed their budget: an earlier release has admitted
-    ///     them, or a global service has grown
+    /// Returns the contents of a task's secrets and configs in Base64, by ID, with templates expanded.
+    ///
+    /// @throws IllegalArgumentException if the templates exceed the budget, because an earlier release admitted
+    ///     the service or a global service has grown
     public static Map<String, String> of(Task task, Revision revision, View view) {
         Optional<ContainerSpec> container = revision.spec().containerSpec();
         if (container
@@ -44,7 +45,7 @@ public final class TaskPayloads {
         return files;
     }
 
-    /// Expands the templates among the files; empty if together they exceed `bytesMax`.
+    /// Expands the secrets and configs that are templates; returns empty if the total exceeds `bytesMax`.
     private static Optional<Map<String, String>> expand(
             FileTemplate template, List<StoredFile> references, long bytesMax) {
         Map<String, String> files = new TreeMap<>();
@@ -55,7 +56,7 @@ public final class TaskPayloads {
             if (file.isEmpty()) {
                 return Optional.empty();
             }
-            // A template that shrinks has cost its reading.
+            // A template whose output is shorter than the source is charged for reading the source.
             left -= Math.max(file.get().length(), reference.data().length());
             files.put(reference.id(), file.get());
         }

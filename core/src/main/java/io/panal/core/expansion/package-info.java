@@ -1,6 +1,6 @@
-/// What the templates of services become on the managers, and how much of that a swarm takes.
+/// Expands the templates of services on the managers, and limits the total size of the results in a swarm.
 ///
-/// **Invariant:** no text is made before it is known to fit into a budget.
+/// **Invariant:** no string is built before the string is known to fit into a budget.
 @NullMarked
 package io.panal.core.expansion;
 

@@ -13,7 +13,8 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
-/// What a deployment says about a fence, or about the lack of one. Each sentence names the label.
+/// Builds the deployment warnings about a service's fence, or about a missing fence on shared storage. Each
+/// warning names the label.
 public final class FenceWarnings {
     private static final Pattern SHARED_FILE_SYSTEM = Pattern.compile(
             "(fuse\\.)?(nfs4?|cifs|smb3|ceph|ceph-fuse|glusterfs|lustre|gfs2|ocfs2|beegfs|9p|virtiofs|sshfs|rclone|s3fs|juicefs|seaweedfs|mfs|moosefs|davfs)");
@@ -22,6 +23,8 @@ public final class FenceWarnings {
 
     private FenceWarnings() {}
 
+    /// Returns the quorum warning for a fenced service, or the warning about two writers for an unfenced service
+    /// on shared storage; otherwise empty.
     public static Optional<String> of(ServiceSpec spec, View view, UnclaimedVolumes unclaimed) {
         if (spec.isFenced()) {
             return Optional.of(quorumWarning(spec, view));
@@ -35,9 +38,10 @@ public final class FenceWarnings {
                 .map(FenceWarnings::withRemedy);
     }
 
-    /// For the host's paths that a service binds, which only a host can judge.
+    /// Returns a warning if an unfenced service writes to a bind mount on a shared file system, which only a host
+    /// can detect.
     ///
-    /// @param typeOf gives the type of the file system on which an absolute path lies
+    /// @param typeOf the lookup of the file system type for an absolute path
     public static Optional<String> ofBinds(ServiceSpec spec, UnaryOperator<String> typeOf) {
         return findDoubleWriterRisk(
                         spec,
@@ -52,6 +56,8 @@ public final class FenceWarnings {
                 .map(FenceWarnings::withRemedy);
     }
 
+    /// Returns the warning that a fenced service's tasks stop when the managers lose quorum, with notes about too
+    /// few managers and an overridden `start-first`.
     public static String quorumWarning(ServiceSpec spec, View view) {
         boolean isStartFirst = spec.updateConfig()
                 .filter(update -> update.order() == ServiceSpec.Order.START_FIRST)
@@ -72,8 +78,8 @@ public final class FenceWarnings {
                 .formatted(danger, Label.FENCE.key());
     }
 
-    /// The danger, if the only task of a service without the label writes to shared storage, and can change its
-    /// node.
+    /// Describes the risk of two concurrent writers if a single-replica service without the fence label writes to
+    /// shared storage and can change nodes; otherwise empty.
     public static Optional<String> findDoubleWriterRisk(ServiceSpec spec, Predicate<ContainerSpec.Mount> isShared) {
         if (spec.replicas() != 1
                 || spec.mounts().isEmpty()
@@ -96,7 +102,8 @@ public final class FenceWarnings {
                                 .formatted(spec.name(), mount.source().isEmpty() ? mount.target() : mount.source()));
     }
 
-    /// Whether a volume's options mount a share or a device, which every node must then reach.
+    /// Returns whether a volume's driver options mount a network share or a device, which every node must then be
+    /// able to reach.
     public static boolean hasSharedOptions(ContainerSpec.Mount mount) {
         Map<String, String> options = VolumeUse.driverOptions(mount);
         return !UNSHARED_TYPES.contains(options.getOrDefault("type", ""))

@@ -16,50 +16,52 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The durations of a fence, and what the state says about fenced tasks.
+/// Defines the lease timings, and queries the cluster state about fenced tasks, which are killed when their lease
+/// expires.
 public final class Fences {
-    /// How long a task may act after its node has sent a request that the leader grants. A restart of the
-    /// daemon and an election must fit into it.
+    /// The time for which a fenced task may run, counted from the sending of a request that the leader grants.
+    /// Must cover a daemon restart and a leader election.
     public static final Duration LEASE = Duration.ofSeconds(28);
 
-    /// The leader waits so much longer: for clocks that each drift by 5%, and for the kill.
+    /// The extra time that the leader waits after a lease, to allow for 5% drift of each clock and for the kill.
     public static final Duration MARGIN = Duration.ofSeconds(5);
 
-    /// A node that has announced its stop gets this much time to return: three minutes of work, and its start.
-    /// It is also the length of an extended lease.
+    /// The time that a node has to return after announcing a stop: three minutes of maintenance plus the startup.
+    /// Also the length of an extended lease.
     public static final Duration PLANNED_STOP_GRACE = Duration.ofSeconds(210);
 
-    /// The [#MARGIN] of an extended lease, in which clocks drift further apart.
+    /// The safety margin that replaces [#MARGIN] after an extended lease, during which clocks drift further apart.
     public static final Duration EXTENDED_MARGIN = Duration.ofSeconds(24);
 
     public static final Duration RENEWAL_INTERVAL = Duration.ofSeconds(2);
 
-    /// The first release whose nodes hold leases.
+    /// The first Panal version whose nodes support leases.
     public static final String RELEASE = "0.3.0";
 
-    /// The first release that knows extended leases and handovers.
+    /// The first Panal version that supports extended leases and volume handovers.
     private static final String HANDOVER_RELEASE = "0.3.1";
 
     private Fences() {}
 
-    /// Returns whether all managers and these nodes know extended leases and handovers.
+    /// Returns whether all managers and the listed nodes support extended leases and volume handovers.
     public static boolean supportsHandovers(View view, List<Id<Node>> nodes) {
         return Stream.concat(view.nodesWithRaftLog().stream(), nodes.stream().flatMap(id -> view.nodes().find(id).stream()))
                 .noneMatch(node -> Release.isOlder(node.release(), HANDOVER_RELEASE));
     }
 
-    /// Whether the task's node is known to end it with its lease.
+    /// Returns whether the task's node has confirmed that the task will be killed when the lease expires.
     public static boolean isFenced(Task task, View view) {
         return view.tasks().find(task.id()).orElse(task).isLeased();
     }
 
-    /// Whether the task is fenced, and certainly acts no more.
+    /// Returns whether a fenced task has ended, and so is guaranteed to perform no more writes.
     public static boolean isCertainlyStopped(Task task, View view) {
         Task stored = view.tasks().find(task.id()).orElse(task);
         return stored.isLeased() && stored.isEnded();
     }
 
-    /// The status of a task whose lease has ended. It has not failed, so it uses up no attempt to restart.
+    /// Returns the status for a task whose lease has expired. The state is SHUTDOWN rather than FAILED, so no
+    /// restart attempt is consumed.
     public static TaskStatus leaseExpiredStatus(Instant now) {
         return TaskStatus.of(now, TaskState.SHUTDOWN, "shutdown")
                 .withError(
@@ -68,14 +70,15 @@ public final class Fences {
                                 .formatted(LEASE.toSeconds()));
     }
 
-    /// Whether the node's release knows fences.
+    /// Returns whether the node's Panal version supports fences; true if the version is not known yet.
     public static boolean isSupportedBy(Node node) {
         return node.description()
                 .filter(description -> Release.isOlder(description.engine().engineVersion(), RELEASE))
                 .isEmpty();
     }
 
-    /// A task that must end before this one gets a node. It may be of a removed service with the same name.
+    /// Returns a fenced task that must end before the waiting task is scheduled, if any. The predecessor may
+    /// belong to a removed service of the same name.
     public static Optional<Task> predecessor(Task waiting, View view) {
         Optional<ServiceSpec> spec = view.services().find(waiting.serviceId()).map(Service::spec);
         if (spec.isEmpty()) {

@@ -5,12 +5,12 @@ import io.panal.core.model.Task;
 import java.time.Duration;
 import java.util.List;
 
-/// The response to a [LeaseRequest], after a quorum has confirmed the leader. Tasks that have ended are in no
-/// list.
+/// The leader's response to a [LeaseRequest], sent after a quorum has confirmed the leadership. Ended tasks appear
+/// in no list.
 ///
-/// @param sentAt the time of the request, from which the leases count
+/// @param sentAt the request's send time, from which the leases count
 /// @param released the tasks that are no longer fenced
-/// @param extended those of the renewed tasks that may run for [Fences#PLANNED_STOP_GRACE]
+/// @param extended the renewed tasks that may run for [Fences#PLANNED_STOP_GRACE]
 public record LeaseGrant(
         Duration sentAt, List<Id<Task>> renewed, List<LeaseRequest.Holder> released, List<Id<Task>> extended) {
     public LeaseGrant {

@@ -6,16 +6,19 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 
-/// A node asks for the leases of its fenced tasks, and so confirms that it ends each with its lease.
+/// A node's request to renew the leases of fenced tasks, which also confirms that the node kills each task at
+/// lease expiry.
 ///
-/// @param sentAt a reading of the node's monotonic clock, which means nothing to the leader
-/// @param isExtended whether the node asks for extended leases, or still holds one
+/// @param sentAt a reading of the node's monotonic clock, opaque to the leader
+/// @param isExtended whether the node requests extended leases, or still holds an extended lease
 public record LeaseRequest(Duration sentAt, List<Holder> holders, boolean isExtended) {
     public LeaseRequest {
         Objects.requireNonNull(sentAt, "a request for leases needs its time");
         holders = List.copyOf(holders);
     }
 
+    /// A fenced task for which a lease is requested.
+    ///
     /// @param fence the number of the task's fence
     public record Holder(Id<Task> task, long fence) {
         public Holder {

@@ -20,9 +20,11 @@ import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Judges what the nodes report about one moving address. Only the word of its group counts.
+/// Derives the status and problems of a moving (floating) IP address from the nodes' reports. Only reports from
+/// the address's VRRP group count.
 final class AddressProblems {
-    /// Longer than keepalived's start, and than a hand-over.
+    /// The time before a missing holder or a node's error is reported; longer than keepalived's startup and a
+    /// failover.
     private static final Duration GRACE = Duration.ofSeconds(10);
 
     private static final Duration DEFAULT_HEARTBEAT = Duration.ofSeconds(5);
@@ -34,9 +36,11 @@ final class AddressProblems {
     private final List<Node> liveCandidates;
     private final List<Node> holders;
 
-    /// @param condition its cause lacks the address
-    /// @param witnesses it is a problem when these nodes have not changed for `grace`
-    /// @param culprit the node whose own problem explains it
+    /// A fault of a moving address that becomes a problem after a grace period.
+    ///
+    /// @param condition the condition, whose cause does not name the address yet
+    /// @param witnesses the nodes that must stay unchanged for `grace` before the fault is reported
+    /// @param culprit the node whose own problem explains the fault
     private record Fault(Condition condition, List<Node> witnesses, Duration grace, Optional<Node> culprit) {}
 
     AddressProblems(MovingAddress address, View view) {
@@ -54,7 +58,8 @@ final class AddressProblems {
                 .toList();
     }
 
-    /// The newest last. A node without a daemon still holds the address if another one hears it.
+    /// Returns the nodes that hold the address, newest last. A node whose daemon is down still counts as the
+    /// holder if another candidate is standing by, and so receives VRRP advertisements.
     private List<Node> findHolders() {
         List<Node> claiming = vrrpGroup.stream()
                 .filter(node -> reportedState(node).heldSince().isPresent())
@@ -115,7 +120,8 @@ final class AddressProblems {
         return found;
     }
 
-    /// Describes an address of release 0.3.0. An upgrade keeps its candidates, because it might lose its holder.
+    /// Returns the condition for an address from release 0.3.0, whose hook secret is sent to workers. An upgrade
+    /// keeps the candidates, because the address might otherwise lose its holder.
     private Condition describeExposedHook(Observation observation) {
         List<Node> workers =
                 candidates.stream().filter(node -> !node.isManager()).toList();
@@ -179,7 +185,8 @@ final class AddressProblems {
         return found;
     }
 
-    /// Leaves port 80 out if all candidates close it, as an operator does who serves only HTTPS.
+    /// Returns a fault for each proxy port that a candidate's firewall blocks. Port 80 is ignored if all
+    /// candidates block that port, as in an HTTPS-only setup.
     private Stream<Fault> blockedPorts(Node node) {
         return reportedState(node).blockedPorts().stream()
                 .filter(blocked -> blocked.isHttps()

@@ -5,12 +5,13 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/// A moving address as users see it; the response to `GET /panal/addresses` is a list of these.
+/// The status of a moving (floating) IP address, as listed by `GET /panal/addresses`.
 ///
-/// @param holder a host name; if several nodes report the address, that of the last one to take it
-/// @param candidates the host names of the candidates that are not down
-/// @param isSettled whether one node holds it, and each other candidate stands by or has said why it does not
-/// @param status `ok`, `starting`, or what is wrong
+/// @param holder the holder's hostname; if several nodes report the address, the most recent holder
+/// @param candidates the hostnames of the candidates that are not down
+/// @param isSettled whether a single node holds the address, and each other candidate is standing by or has
+///     reported an error
+/// @param status the summary: `ok`, `starting`, or a description of the faults
 public record AddressStatus(
         String address,
         String holder,
@@ -20,6 +21,7 @@ public record AddressStatus(
         String hook,
         boolean isSettled,
         String status) {
+    /// Returns the status of each moving address in the swarm.
     public static List<AddressStatus> all(View view) {
         return view.movingAddresses().stream()
                 .map(address -> new AddressProblems(address, view).status())

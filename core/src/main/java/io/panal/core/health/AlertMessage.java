@@ -20,22 +20,24 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/// One request to a receiver.
+/// The content of a single webhook request to an alert receiver.
 ///
-/// Sources: Slack, "Sending messages using incoming webhooks" and "Escaping text"; Alertmanager, `POST /api/v2/alerts`.
+/// Sources: Slack, "Sending messages using incoming webhooks" and "Escaping text"; Alertmanager,
+/// `POST /api/v2/alerts`.
 ///
-/// @param lasting sent before; only Alertmanager gets them again
-/// @param consequences problems that follow from others, and get no alert of their own
+/// @param lasting the problems that were sent before, which are repeated only for Alertmanager
+/// @param consequences the problems that result from other problems, and get no separate alert
 public record AlertMessage(
         List<Problem> firing, List<Problem> resolved, List<Problem> lasting, List<Problem> consequences) {
     static final AlertMessage EMPTY = new AlertMessage(List.of(), List.of(), List.of(), List.of());
 
-    /// Discord takes 2,000 characters of text, and other receivers count the whole body.
+    /// Limits the size of a request body. Discord accepts 2,000 characters of message content, and other receivers
+    /// count the whole body.
     private static final int BYTES_MAX = 2000;
-    /// A list of affected objects has one name for so many characters that a text may have.
+    /// The characters that are budgeted per name when the list of affected objects is truncated.
     private static final int NAME_CHARACTERS = 40;
 
-    /// For `panal alert test`.
+    /// Returns the sample alert that `panal alert test` sends.
     public static AlertMessage test(Instant now) {
         Condition test = Condition.note(Kind.ALERTS, "this is a test of the swarm's alerts", "nothing to do")
                 .withSubject("test")
@@ -43,7 +45,7 @@ public record AlertMessage(
         return new AlertMessage(List.of(Problem.of(Problem.Subject.SWARM, test)), List.of(), List.of(), List.of());
     }
 
-    /// The same problems, as ended.
+    /// Returns a message that reports this message's firing problems as resolved.
     public AlertMessage asResolved() {
         return new AlertMessage(List.of(), firing, lasting, consequences);
     }
@@ -60,12 +62,13 @@ public record AlertMessage(
         return Stream.of(firing, lasting, resolved).flatMap(List::stream).toList();
     }
 
-    /// Whether no text must be shortened, whatever the swarm's id and the time are.
+    /// Returns whether the body stays within the size limit without truncation, for any swarm ID and time.
     boolean fits(AlertFormat format) {
         return body(format, new Id<>("x".repeat(25)), Instant.EPOCH.plusNanos(1), BYTES_MAX).length <= BYTES_MAX;
     }
 
-    /// @return JSON, whose texts are shortened until it fits; empty for a ping
+    /// Serializes the message as JSON for a receiver, truncating strings until the body fits into 2,000 bytes. A
+    /// ping has an empty body.
     public byte[] body(AlertFormat format, Id<Cluster> swarm, Instant now) {
         for (int characters = BYTES_MAX; ; characters = characters * 3 / 4) {
             byte[] body = withTruncatedStrings(characters).body(format, swarm, now, characters);
@@ -134,8 +137,10 @@ public record AlertMessage(
         return "Panal swarm %.12s\n%s".formatted(swarm.value(), String.join("\n", lines));
     }
 
-    /// An alert that is not repeated ends by itself, and Alertmanager then calls it resolved. That must not follow
-    /// from a swarm that has lost its leader for a while.
+    /// Builds the alert array for Alertmanager, with an explicit, distant end time for ongoing problems.
+    ///
+    /// Alertmanager resolves an alert that is not repeated, which must not happen merely because the swarm has no
+    /// leader for a while.
     private ArrayNode toAlertmanagerJson(Id<Cluster> swarm, Instant now) {
         ArrayNode alerts = JsonNodeFactory.instance.arrayNode();
         for (Problem problem : problems()) {

@@ -21,23 +21,29 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Decides what one receiver is told, and when. It lasts for one term of a leader; its time must be monotonic.
+/// Decides which alerts to send to a receiver, and when. An instance lasts for a leader's term, and needs a
+/// monotonic clock.
 public final class AlertPlan {
-    /// Further warnings are counted, and follow when these have ended.
+    /// Limits the open warnings per receiver. Further warnings are only counted, and are sent as earlier warnings
+    /// resolve.
     private static final int WARNINGS_MAX = 50;
-    /// They are one entry of the log. A new leader sends the others again.
+    /// Limits the sent alerts that are persisted, which share a single Raft log entry. A new leader resends the
+    /// remaining alerts.
     private static final int STORED_MAX = 500;
 
-    /// A problem that returns within this time has not ended.
+    /// The time for which a problem must stay absent before being reported as resolved.
     private static final Duration RESOLVE_DELAY = Duration.ofSeconds(10);
-    /// A new leader knows every node's state only after this time.
+    /// The time that a new leader needs to learn every node's state, during which inherited alerts are not
+    /// resolved.
     private static final Duration SETTLING_TIME = Duration.ofSeconds(35);
-    /// A new leader counts requests from zero, and a quiet route has few.
+    /// The longer settling time for route alerts, because a new leader counts requests from zero, and a quiet
+    /// route has few requests.
     private static final Duration ROUTE_SETTLING_TIME = Duration.ofMinutes(2);
-    /// Alertmanager forgets an alert that is not repeated.
+    /// The interval at which open alerts are resent to Alertmanager, which expires alerts that are not repeated.
     static final Duration REPEAT_INTERVAL = Duration.ofMinutes(1);
 
-    /// A service that fails so long after its node was not in the node's message.
+    /// The time after a node's problem within which a service's failure is covered by the node's alert. A later
+    /// failure gets a separate alert.
     private static final Duration CONSEQUENCE_WINDOW = Duration.ofSeconds(45);
 
     private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
@@ -53,11 +59,15 @@ public final class AlertPlan {
     private String lastDeliveryError;
     private Optional<Instant> deliveredAt;
 
-    /// Why a message has not arrived.
+    /// A failed delivery of an alert message.
     ///
-    /// @param isRefusal whether its content may be the reason, so that another message may pass
+    /// @param isRefusal whether the receiver may have rejected the content, so that a different message could
+    ///     succeed
     public record Failure(String reason, boolean isRefusal) {}
 
+    /// Resumes from the receiver's persisted alert state, so that a new leader does not resend open alerts.
+    ///
+    /// @param now a reading of the monotonic clock
     public AlertPlan(Receiver receiver, Duration now) {
         startedAt = now;
         receiver.sentAlerts().problems().forEach(problem -> openAlerts.put(problem.id(), problem));
@@ -65,8 +75,8 @@ public final class AlertPlan {
         deliveredAt = receiver.sentAlerts().deliveredAt();
     }
 
-    /// The most urgent message that is due. Report its fate to [#onDelivered] or [#onDeliveryFailed] before the
-    /// next call.
+    /// Returns the most urgent message that is due, if any. The caller must report the outcome to [#onDelivered]
+    /// or [#onDeliveryFailed] before the next call.
     public Optional<AlertMessage> next(Receiver receiver, List<Problem> problems, Duration now) {
         List<Problem> real = problems.stream()
                 .filter(problem -> problem.severity() != Severity.NOTE
@@ -114,9 +124,10 @@ public final class AlertPlan {
         return combineParts(due, receiver.format());
     }
 
-    /// Joins the first parts, as many as fit. Those that were refused come last, alone and in turns.
+    /// Combines as many leading parts as fit into a message. Previously rejected parts are sent last, individually
+    /// and round-robin.
     ///
-    /// @param parts each about one problem
+    /// @param parts the due messages, each about a single problem
     private Optional<AlertMessage> combineParts(List<AlertMessage> parts, AlertFormat format) {
         refusedAt.keySet().retainAll(parts.stream().map(AlertPlan::problemId).collect(Collectors.toCollection(TreeSet::new)));
         List<AlertMessage> untried =
@@ -135,7 +146,7 @@ public final class AlertPlan {
         return part.problems().getFirst().id();
     }
 
-    /// Replaces the warnings that find no room by one that counts them.
+    /// Replaces the warnings beyond the limit with a single warning that states their number.
     private List<Problem> limitWarnings(List<Problem> causes) {
         Problem rest = Problem.of(Problem.Subject.SWARM, Condition.warning(Kind.ALERTS, "", "see `panal doctor`"));
         long warnings = openAlerts.values().stream()
@@ -159,7 +170,8 @@ public final class AlertPlan {
         return kept;
     }
 
-    /// The problems that were sent as warnings, and have been critical for a while. The way back is no news.
+    /// Returns the problems that were sent as warnings, and have since been critical for a while. A drop back to a
+    /// warning is not announced.
     private List<Problem> findEscalations(List<Problem> causes, Duration now) {
         List<Problem> worse = causes.stream()
                 .filter(problem -> problem.severity() == Severity.CRITICAL
@@ -173,14 +185,15 @@ public final class AlertPlan {
                 .toList();
     }
 
-    /// A dead node that is drained has not come back.
+    /// Returns the problem to report as resolved, with a remark if the problem persists as a note. For example, a
+    /// dead node that was drained has not recovered.
     private static Problem asResolved(Problem sent, List<Problem> listed) {
         return listed.stream().anyMatch(note -> note.id().equals(sent.id()))
                 ? sent.withCause(sent.cause() + " (still so, but now only a note)")
                 : sent;
     }
 
-    /// The problems, without those that another problem of the list explains.
+    /// Returns the problems that no other problem in the list explains.
     private static List<Problem> rootCauses(List<Problem> all) {
         Map<String, Instant> named = new TreeMap<>();
         all.stream()
@@ -197,13 +210,14 @@ public final class AlertPlan {
                 .toList();
     }
 
+    /// Updates the times at which each problem was first and last observed.
     private void updateSeenTimes(List<Problem> all, List<Problem> causes, Duration now) {
         for (Problem problem : all) {
             if (openAlerts.containsKey(problem.id())) {
                 lastSeen.put(problem.id(), now);
             }
             if (problem.kind() == Kind.NODES) {
-                // The conditions of a node that is away are unknown, not cured.
+                // The conditions of an unreachable node are unknown, not resolved.
                 openAlerts.values().stream()
                         .filter(sent ->
                                 sent.object().id().equals(problem.object().id()))
@@ -224,7 +238,10 @@ public final class AlertPlan {
         return lastAttemptAt.filter(at -> now.minus(at).compareTo(time) < 0).isEmpty();
     }
 
-    /// @param clock the time of day
+    /// Records a successful delivery: opens the firing alerts, closes the resolved alerts, and clears the error.
+    ///
+    /// @param clock the wall clock time
+    /// @param now a reading of the monotonic clock
     public void onDelivered(AlertMessage message, Instant clock, Duration now) {
         message.firing().forEach(problem -> openAlerts.put(problem.id(), problem));
         message.resolved().forEach(problem -> {
@@ -243,6 +260,8 @@ public final class AlertPlan {
         lastAttemptAt = Optional.of(now);
     }
 
+    /// Records a failed delivery, so that the next attempt waits for the retry delay and rejected problems are
+    /// sent separately.
     public void onDeliveryFailed(AlertMessage message, Failure failure, Duration now) {
         if (failure.isRefusal()) {
             message.problems().forEach(problem -> refusedAt.put(problem.id(), now));
@@ -251,7 +270,7 @@ public final class AlertPlan {
         lastAttemptAt = Optional.of(now);
     }
 
-    /// What the next leader should know.
+    /// Returns the open alerts and the delivery status to persist for the next leader.
     public SentAlerts state() {
         return new SentAlerts(openAlerts.values().stream().limit(STORED_MAX).toList(), lastDeliveryError, deliveredAt);
     }

@@ -3,8 +3,8 @@ package io.panal.core.health;
 import java.time.Duration;
 import java.time.Instant;
 
-/// Measures how far a node's clock is ahead of the leader's. A heartbeat that has waited looks like a clock that is
-/// behind, so a difference counts only when two heartbeats in a row agree on it.
+/// Measures how far a node's clock is ahead of the leader's clock. A delayed heartbeat looks like a slow clock, so
+/// a skew counts only when two consecutive heartbeats agree.
 public final class ClockSkew {
     private static final Duration TOLERANCE = Duration.ofSeconds(10);
     private static final Duration SAMPLE_DIFFERENCE_MAX = Duration.ofMillis(300);
@@ -12,7 +12,9 @@ public final class ClockSkew {
     private Duration lastSample = Duration.ZERO;
     private Duration confirmedSkew = Duration.ZERO;
 
-    /// @return whole seconds, or zero if the difference is small. It stays the same until a clock is set
+    /// Records a heartbeat's clock readings, and returns the confirmed skew.
+    ///
+    /// @return whole seconds, or zero below 10 seconds; stable until a clock is set
     public Duration measure(Instant nodeTime, Instant leaderTime) {
         Duration ahead = Duration.between(leaderTime, nodeTime);
         if (ahead.abs().compareTo(TOLERANCE) < 0) {

@@ -8,17 +8,20 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Turns what a node's checks find into what it reports. Each change is a write to the swarm's state, so a condition
-/// keeps its cause for a minute, unless its severity or its cure changes.
+/// Debounces the results of a node's health checks before reporting. Each change is a write to the cluster state,
+/// so a condition's cause is updated only once a minute, unless the severity or remedy changes.
 public final class ConditionHistory {
     private static final Duration CAUSE_UPDATE_INTERVAL = Duration.ofMinutes(1);
 
+    /// A tracked condition, with the monotonic times of the first observation and the last update of the message.
     private record Entry(Condition condition, Duration firstSeenAt, Duration updatedAt) {}
 
     private Map<String, Entry> entries = Map.of();
 
-    /// @param uptime monotonic
-    /// @return the conditions that have lasted for their kind's time, each with its beginning
+    /// Records the latest check results, and returns the conditions to report.
+    ///
+    /// @param uptime a reading of the monotonic clock
+    /// @return the conditions that have outlasted the delay for their kind, each with its start time
     public List<Condition> update(List<Condition> found, Instant now, Duration uptime) {
         Map<String, Entry> next = new LinkedHashMap<>();
         for (Condition fresh : found) {
@@ -38,18 +41,21 @@ public final class ConditionHistory {
                 .toList();
     }
 
+    /// Returns whether the last check found no condition, not even a condition that is too recent to report.
     public boolean isEmpty() {
         return entries.isEmpty();
     }
 
-    /// What a node says about its role is not stored, so it is always the newest.
+    /// Returns whether a known condition may stand in for a new result with the same severity and remedy.
+    /// Conditions about the node's role are not stored, and so are always replaced.
     private static boolean isAlike(Condition known, Condition fresh) {
         return !List.of(Kind.MEMBERSHIP, Kind.LEADER, Kind.QUORUM).contains(fresh.kind())
                 && known.severity() == fresh.severity()
                 && known.cure().equals(fresh.cure());
     }
 
-    /// Tunnels, proxies and programs take a moment after each change.
+    /// Returns how long a condition must persist before being reported, because tunnels, proxies and programs need
+    /// a moment after each change.
     private static Duration reportDelay(Condition condition) {
         return switch (condition.kind()) {
             case PEERS, NETWORKS -> Duration.ofSeconds(7);

@@ -11,37 +11,47 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Who has used a host's processors for some seconds, and who has waited for them.
+/// The CPU usage and CPU wait time of a host and its containers over a few seconds, from which shortages are
+/// diagnosed.
 ///
-/// Busy processors are no problem, because a job may use them all, and machines may share them.
+/// Busy CPUs alone are not a problem, because a job may use all cores, and virtual machines may share cores.
 ///
-/// @param capacity the host's cores
-/// @param idleCores the cores of the whole kernel that nobody has used
-/// @param containers all containers together
+/// @param capacity the host's number of cores
+/// @param idleCores the unused cores of the whole kernel
+/// @param containers the usage of all containers together
 public record CpuUsage(double capacity, double idleCores, Share host, Share containers, List<ContainerUsage> tenants) {
+    /// The fraction of time above which waiting, throttling or CPU use counts as constant.
     private static final double NEARLY_ALWAYS = 0.9;
+    /// The fraction above which throttling or CPU use counts as predominant.
     private static final double MOSTLY = 0.5;
-    /// A container that uses fewer cores is not the cause of a shortage, and a limit below that would stall it.
+    /// The CPU usage below which a container is not blamed for a shortage; a lower CPU limit would stall the
+    /// container.
     private static final double HOG_CORES_MIN = 0.05;
 
-    /// @param waiting the part of the time in which some process has waited, also at a limit
-    /// @param limited the part of the time in which its own limit was used up
+    /// The CPU rates of a cgroup over an interval.
+    ///
+    /// @param cores the average number of cores in use
+    /// @param waiting the fraction of time in which any process waited for a CPU, including throttling
+    /// @param limited the fraction of time in which the cgroup was throttled at its own limit
     public record Share(double cores, double waiting, double limited) {
+        /// Returns whether the cgroup was throttled at its CPU limit at least 90% of the time.
         public boolean isThrottled() {
             return limited >= NEARLY_ALWAYS;
         }
     }
 
-    /// A running container.
+    /// The CPU usage of a running container.
     ///
-    /// @param service empty if it is no task
-    /// @param isServer whether it listens on a port, so that clients wait with it
+    /// @param service the name of the container's service; empty if the container is not a task
+    /// @param isServer whether the container listens on a port, so that delays affect clients
     public record ContainerUsage(String name, String service, boolean isServer, Share share) {}
 
     public CpuUsage {
         tenants = List.copyOf(tenants);
     }
 
+    /// Returns a warning if tasks are starved of CPU on this host, and a condition for each task that is
+    /// constantly throttled at its own limit.
     public List<Condition> conditions() {
         List<Condition> found = new ArrayList<>();
         double waiting = Math.min(
@@ -61,7 +71,8 @@ public record CpuUsage(double capacity, double idleCores, Share host, Share cont
         return found;
     }
 
-    /// Why the daemon is slow, if it is: then it counts that any process waits, not only a container's.
+    /// Returns the CPU shortage that would explain a slow daemon, if any. Unlike [#conditions], counts the waiting
+    /// of any process, not only of containers.
     public Optional<Condition> causeOfDelays() {
         return host.limited() >= MOSTLY || (isSaturated() && host.waiting() >= NEARLY_ALWAYS)
                 ? Optional.of(diagnoseShortage())
@@ -89,12 +100,13 @@ public record CpuUsage(double capacity, double idleCores, Share host, Share cont
         if (largest.isPresent() && containers.cores() >= host.cores() / 3) {
             List<ContainerUsage> hogs = largest.get().getValue();
             ContainerUsage hog = hogs.getFirst();
-            // What a server gets on a starved host says nothing about what it needs, and the limit would stay.
+            // A server's usage on a starved host does not show the real need, and a suggested limit would be
+            // permanent.
             boolean isVictim = isStarvedByOthers && hogs.stream().anyMatch(ContainerUsage::isServer);
             if (isVictim || totalCores(hogs) / hogs.size() < HOG_CORES_MIN) {
                 return shortageWarning(supply, Remedy.ADD_PROCESSORS.text());
             }
-            // A power of two keeps the cure the same while the figures vary.
+            // A power of two keeps the remedy stable while the figures vary.
             String limit = formatCores(floorToPowerOfTwo(totalCores(hogs) / hogs.size() * 0.7));
             return shortageWarning(
                     "%s; %s uses the most, %s".formatted(supply, largest.get().getKey(), formatCores(totalCores(hogs))),

@@ -19,9 +19,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Fences that are missing or new, that no node enforces, or that have ended a task.
+/// Reports services whose fence is missing, newly created, not confirmed by a node, or has recently killed a task.
 final class FenceProblems {
-    /// A node confirms a new fence with its next request.
+    /// The time allowed for a node to confirm a new fence, which happens with the next lease request.
     private static final Duration CONFIRMATION_GRACE = Duration.ofSeconds(20);
 
     private static final Duration NOTE_RETENTION = Duration.ofHours(1);
@@ -42,7 +42,8 @@ final class FenceProblems {
         return found;
     }
 
-    /// The stock client shows no warning for the services that a stack creates.
+    /// Returns a note for an unfenced service that writes to shared storage. The stock client hides the same
+    /// warning when a stack creates the service.
     private static Optional<Condition> findMissingFence(Service service, Observation observation) {
         if (observation.view().nodes().size() < 2) {
             return Optional.empty();
@@ -58,7 +59,8 @@ final class FenceProblems {
                         .withSince(observation.toWallClock(service.meta().createdAt())));
     }
 
-    /// The stock client has not shown this warning either.
+    /// Returns the quorum warning as a note during the first hour of a stack's fenced service, because the stock
+    /// client hides the warning at deployment.
     private static Optional<Condition> quorumNote(Service service, Observation observation) {
         if (!service.spec().labels().containsKey(Deployment.STACK)
                 || observation.hasLasted(service.meta().createdAt(), NOTE_RETENTION)) {

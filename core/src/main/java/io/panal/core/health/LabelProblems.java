@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Stored labels that do not have the effect which they promise.
+/// Reports stored Panal labels that are invalid, conflicting or without effect.
 final class LabelProblems {
     private LabelProblems() {}
 
@@ -70,7 +70,8 @@ final class LabelProblems {
         });
     }
 
-    /// Only a node can tell that it has a volume of this name with a file system of its own, which is never pinned.
+    /// Returns an error if a volume in use has a backup schedule but was never pinned. A node then has a volume of
+    /// that name with a separate file system, which only the node can detect.
     private static Optional<LabelError> findIneffectiveBackupSchedule(VolumeUse use, Mounts.User user, View view) {
         boolean isUnsaved = view.volumeNamed(use.name()).isEmpty()
                 && VolumeSettings.of(use.labels()).schedule().isPresent()

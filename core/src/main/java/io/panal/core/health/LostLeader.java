@@ -6,15 +6,17 @@ import io.panal.core.model.Condition.Kind;
 import java.util.List;
 import java.util.Map;
 
-/// What a manager without a leader can tell from the ports of the other managers.
+/// Diagnoses why a manager has no leader, from probes of the other managers' ports.
 public final class LostLeader {
     private LostLeader() {}
 
-    /// `--force-new-cluster` splits a swarm whose other managers are well, and a manager that is cut off sees the same
-    /// as one that is left alone. So the cure names it only if the silent ones are too few for a leader of their
-    /// own.
+    /// Returns the critical condition for a manager without a leader, with a remedy that fits the probe results.
     ///
-    /// @param managers the other managers that have a vote, by name, with the answers of their ports
+    /// `--force-new-cluster` splits a swarm whose other managers are healthy, and a partitioned manager observes
+    /// the same as a sole survivor. So the remedy suggests that flag only if the unresponsive managers are too few
+    /// to elect a leader.
+    ///
+    /// @param managers the probe result for each other voting manager, by name
     public static Condition of(Map<String, Candidacy.ProbeResult> managers) {
         List<String> silent = namesWithResponse(managers, Candidacy.ProbeResult.SILENT);
         List<String> closed = namesWithResponse(managers, Candidacy.ProbeResult.REFUSES);

@@ -19,10 +19,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Services with a disruption budget: work that it has held back for long, and a majority on one node.
+/// Reports services with a disruption budget if the budget has blocked an operation for long, or if a majority of
+/// the members (replicas) share a node.
 final class MemberProblems {
     private static final Duration GRACE = Duration.ofSeconds(30);
-    /// A member that starts may first copy all data.
+    /// The time to tolerate a wait for a starting member, which may first have to copy all data.
     private static final Duration START_GRACE = Duration.ofMinutes(5);
 
     private MemberProblems() {}
@@ -42,8 +43,10 @@ final class MemberProblems {
                 .map(wait -> problem(wait, service, observation));
     }
 
-    /// Backups wait for each other by design; one that is overdue is its volume's problem. A drain gets no grace,
-    /// because its user is about to switch the node off.
+    /// Returns whether an operation has waited for the disruption budget long enough to be a problem.
+    ///
+    /// Backups wait for each other by design; an overdue backup is reported for the volume. A drain that waits for
+    /// a lasting outage gets no grace period, because the user is about to switch the node off.
     private static boolean isLasting(Wait wait, Service service, Observation observation) {
         return wait.awaited().isTransient()
                 ? wait.kind() != DisruptionKind.BACKUP

@@ -13,7 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Finds the stacks whose deployers can add little more, because of [StackMemory].
+/// Reports deployers' stacks that have nearly used up their share of the managers' heap; see [StackMemory].
 final class MemoryProblems {
     private static final int NEARLY_FULL_PERCENT = 90;
     private static final String REMEDY =
@@ -54,7 +54,8 @@ final class MemoryProblems {
         return problems;
     }
 
-    /// Returns when the stack last got an object or a deployer, which is probably when it became full.
+    /// Returns the creation time of a stack's newest object or deployer, as an estimate of when the stack became
+    /// full.
     private static Instant findLastChange(String stack, Observation observation) {
         return Stream.<Kind<?>>of(Kind.SERVICE, Kind.SECRET, Kind.CONFIG, Kind.USER)
                 .<Stored<?>>flatMap(kind -> observation.view().inStack(kind, stack).stream())

@@ -10,8 +10,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/// Chooses the peers to which each node tries the data path: in the ring of the ready nodes, the two before and
-/// the two after it. So up to five nodes all try each other, and a large swarm costs a node no more.
+/// Chooses the peers to which each node probes the data path: the two preceding and two following nodes in a ring
+/// of all ready nodes. Up to five nodes thus form a full mesh, and the cost per node stays constant in a larger
+/// swarm.
 public final class Neighbours {
     private static final int PEERS_PER_DIRECTION = 2;
 
@@ -20,6 +21,7 @@ public final class Neighbours {
 
     private final int dataPathPort;
 
+    /// Builds the ring from the nodes that are ready in a cluster state.
     public Neighbours(View view) {
         nodes = view.nodes();
         dataPathPort = view.cluster()
@@ -30,13 +32,15 @@ public final class Neighbours {
                 .toList();
     }
 
-    /// This object, if no node has changed.
+    /// Returns the ring for a newer cluster state, reusing this instance if no node has changed.
     @SuppressWarnings("ReferenceEquality") // an unchanged table is the same object
     public Neighbours withView(View view) {
         return view.nodes() == nodes ? this : new Neighbours(view);
     }
 
-    /// @param source the address from which the node's session comes
+    /// Builds the message that gives a node its peers to probe, its clock skew and any unexpected source address.
+    ///
+    /// @param source the source address of the node's session
     public Surroundings surroundingsOf(Node node, String source, Duration clockAhead) {
         int at = Collections.binarySearch(ring, node, Comparator.comparing(Node::id));
         IntStream steps = at < 0 ? IntStream.empty() : IntStream.rangeClosed(-PEERS_PER_DIRECTION, PEERS_PER_DIRECTION);

@@ -11,9 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Nodes that are away or report conditions, and managers that do not vote.
+/// Reports nodes that are unreachable or have health conditions, and managers that do not vote.
 final class NodeProblems {
-    /// A daemon that restarts is back sooner. A manager counts as unreachable after 5.5 s, which come before this.
+    /// The time before an absent node is reported, which exceeds a daemon restart. For a manager, the time starts
+    /// after the 5.5 s that mark the manager as unreachable.
     private static final Duration RESTART_GRACE = Duration.ofSeconds(18);
 
     private static final Duration ROLE_CHANGE_GRACE = Duration.ofSeconds(25);
@@ -45,7 +46,8 @@ final class NodeProblems {
         return found;
     }
 
-    /// A worker may speak only of the services that it runs.
+    /// Converts a node's condition about a service to a problem of that service. The condition is ignored unless
+    /// the node runs a task of the service.
     private static Optional<Problem> ofService(Condition condition, Node node, View view) {
         return condition
                 .service()
@@ -67,7 +69,8 @@ final class NodeProblems {
                 .anyMatch(condition -> condition.kind() == Kind.DISK && condition.hindersTasks());
     }
 
-    /// Whether a node is down, and not on purpose: a worker is drained before it is switched off.
+    /// Returns whether a node is down unintentionally. A worker that was drained or has left counts as switched
+    /// off on purpose.
     static boolean isUnexpectedlyDown(Node node) {
         return node.isDown()
                 && (node.actsAsManager()
@@ -75,6 +78,7 @@ final class NodeProblems {
                                 && !node.status().hasReason(Node.Reason.LEFT)));
     }
 
+    /// Returns a condition if a node is down, disconnected for too long, not voting, or stuck in a role change.
     private static Optional<Condition> findStateCondition(Node node, Observation observation) {
         if (node.status().state() == Node.State.READY) {
             return findRoleCondition(node, observation);
@@ -98,7 +102,8 @@ final class NodeProblems {
                         : Condition.critical(Kind.NODES, cause, remedy));
     }
 
-    /// A node with volumes is never offered for removal, because nobody has checked that it is lost for good.
+    /// Returns the remedy for a node that is not connected. Never suggests removing a node that owns volumes,
+    /// because the node may not be permanently lost.
     private static String remedyForAbsentNode(Node node, Observation observation) {
         boolean hasExpired = node.membership()
                 .report()
@@ -186,7 +191,7 @@ final class NodeProblems {
                 two.withSince(observation.toWallClock(voters.getLast().meta().updatedAt()))));
     }
 
-    /// Nodes compare their clocks with the leader's. If most of them differ, the leader's is the wrong one.
+    /// Reports the leader's clock as wrong if most ready nodes report a skew against the leader.
     private static Optional<Problem> findLeaderClockSkew(Observation observation) {
         List<Node> ready = observation.view().nodes().all().stream()
                 .filter(node -> node.status().state() == Node.State.READY)

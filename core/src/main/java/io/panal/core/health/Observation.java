@@ -10,11 +10,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 
-/// The swarm's state as its leader has it at one moment.
+/// The input for problem detection: the leader's cluster state and in-memory data at an instant.
 ///
-/// @param now the leader's clock
-/// @param ahead by how much the state's time stamps are ahead of that clock
-/// @param quarantined the services on which the leader's work has failed, each with its exception
+/// @param now the leader's wall clock time
+/// @param ahead the lead of the state's timestamps over that clock
+/// @param quarantined the services whose reconciliation has thrown an exception, each with the exception's message
 public record Observation(
         View view,
         Id<Node> leader,
@@ -22,23 +22,25 @@ public record Observation(
         Duration ahead,
         Map<Id<Service>, String> quarantined,
         Map<RouteTraffic.Key, RouteHistory> traffic) {
+    /// Creates an observation without quarantined services or traffic statistics.
     public Observation(View view, Id<Node> leader, Instant now, Duration ahead) {
         this(view, leader, now, ahead, Map.of(), Map.of());
     }
 
-    /// What the clock showed at a time stamp of the state.
+    /// Converts a timestamp of the cluster state to wall clock time, capped at the present.
     Instant toWallClock(Instant stamp) {
         Instant then = stamp.minus(ahead);
         return then.isAfter(now) ? now : then;
     }
 
-    /// A stamp from the future comes from a wrong clock, and must hide nothing.
+    /// Returns whether at least `time` has passed since a timestamp. Also true for a timestamp over two minutes in
+    /// the future, because a wrong clock must not hide a problem.
     boolean hasLasted(Instant stamp, Duration time) {
         Duration age = Duration.between(stamp.minus(ahead), now);
         return age.compareTo(time) >= 0 || age.plusMinutes(2).isNegative();
     }
 
-    /// A backup or its check may be in the making for an hour after its scheduled time.
+    /// Returns whether a backup or verification is more than an hour late; the hour allows for the run itself.
     boolean isOverdue(Instant dueAt) {
         return dueAt.plus(Duration.ofHours(1)).isBefore(now);
     }

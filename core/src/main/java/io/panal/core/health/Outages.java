@@ -11,7 +11,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/// Finds services that should serve and have no ready task. Their tasks show since when, so a new leader knows it.
+/// Detects services that should be serving but have no ready task. The outage's start is derived from the tasks,
+/// and so survives a leader change.
 final class Outages {
     private static final Duration GRACE = Duration.ofSeconds(30);
     private static final Duration DEFAULT_RESTART_DELAY = Duration.ofSeconds(5);
@@ -22,7 +23,8 @@ final class Outages {
         return view.tasksOf(service.id()).stream().anyMatch(task -> isReady(task, view));
     }
 
-    /// The seconds for which a task of a crash loop runs do not make its problem less severe.
+    /// Returns whether a service has a ready task that is not in a crash loop. A task that runs for a few seconds
+    /// between crashes must not lower the problem's severity.
     static boolean hasSteadyTask(Service service, Observation observation) {
         return observation.view().tasksOf(service.id()).stream()
                 .filter(task -> isReady(task, observation.view()))
@@ -39,9 +41,10 @@ final class Outages {
                         .isEmpty();
     }
 
-    /// The time stamp of an outage's beginning.
+    /// Returns the time since which a service has had no ready task.
     ///
-    /// @return empty in its first 30 s, and for a job, a command that has done its work, and a service that sleeps
+    /// @return empty during the first 30 s, and for a job, a completed command, or a service that is scaled to
+    ///     zero
     static Optional<Instant> findOutageStart(Service service, Observation observation) {
         View view = observation.view();
         if (service.jobStatus().isPresent() || hasReadyTask(service, view)) {
@@ -73,7 +76,8 @@ final class Outages {
                 .filter(begin -> observation.hasLasted(begin, GRACE));
     }
 
-    /// With a history limit below 2, nothing shows how the previous task ended: the pause may be meant.
+    /// Returns the time from which a task without history is expected to run. A long restart delay counts as
+    /// intended, because with a history limit below 2 the previous task's outcome is unknown.
     private static Instant dueAt(Task task, View view) {
         RestartPolicy policy = view.revisionOf(task).spec().restart();
         Instant created = task.meta().createdAt();
@@ -82,6 +86,7 @@ final class Outages {
         return mayRepeat ? task.pace().startAfter().orElse(created) : created;
     }
 
+    /// Returns whether a service is pausing between runs: the last task completed, and the restart delay is long.
     private static boolean isPeriodic(List<Task> tasks, View view) {
         return tasks.stream()
                 .filter(Task::isEnded)
@@ -90,7 +95,8 @@ final class Outages {
                 .isPresent();
     }
 
-    /// Before there were jobs, people repeated a command with a long restart delay.
+    /// Returns whether a task's restart delay exceeds the default. Before Swarm had jobs, users ran periodic
+    /// commands this way.
     static boolean hasLongDelay(Task task, View view) {
         return view.revisionOf(task)
                 .spec()

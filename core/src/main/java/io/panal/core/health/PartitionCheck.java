@@ -2,22 +2,26 @@ package io.panal.core.health;
 
 import java.util.Collection;
 
-/// Tells a node that is cut off from one whose whole swarm has no leader.
+/// Distinguishes a partitioned node from a node whose whole swarm has no leader.
 ///
-/// The first may have old guards, and must leave its load balancer. If the second left, all nodes would.
+/// A partitioned node may have outdated route guards (access rules), and must leave its load balancer. Without any
+/// leader, the same reaction would remove all nodes.
 public final class PartitionCheck {
     private PartitionCheck() {}
 
-    /// What a node without a leader learns of a neighbour.
+    /// The result of probing a neighbour, from a node that has no leader.
     public enum Neighbour {
         HAS_LEADER,
-        /// Its host answers, but does not say that it has a leader.
+        /// The neighbour's host responds, but does not report a leader.
         ALIVE,
         SILENT
     }
 
-    /// A node that hears nobody may also be the last one alive. It gives up only for the sake of guards, and only
-    /// if the loss of one host does not explain the silence.
+    /// Returns whether a node without a leader should consider itself partitioned from the swarm.
+    ///
+    /// A neighbour with a leader proves the partition. A node that reaches no neighbour may be the last survivor,
+    /// and so counts as partitioned only if routes have guards and the loss of a single host cannot explain the
+    /// silence.
     public static boolean isCutOff(Collection<Neighbour> neighbours, boolean hasGuards) {
         return neighbours.contains(Neighbour.HAS_LEADER)
                 || (hasGuards && neighbours.size() > 1 && !neighbours.contains(Neighbour.ALIVE));

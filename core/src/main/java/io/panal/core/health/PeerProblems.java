@@ -16,12 +16,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Finds out whose fault a broken data path is. Both ends of a link report it, so the node with the most broken links
-/// explains all of these, and so on until none is left.
+/// Attributes broken overlay data paths to nodes. Both ends report a broken link, so the node with the most broken
+/// links is blamed first, and so on until all links are explained.
 final class PeerProblems {
     private PeerProblems() {}
 
-    /// The nodes at fault, each with a cause that lacks its name.
+    /// Returns the nodes that are blamed for broken data paths, each with a condition whose cause does not name
+    /// the node yet.
     static Map<Problem.Subject, Condition> of(View view) {
         Map<Id<Node>, Map<Id<Node>, Condition>> broken = new TreeMap<>();
         for (Node node : view.nodes().all()) {
@@ -59,7 +60,7 @@ final class PeerProblems {
         return found;
     }
 
-    /// A node that knows why it reaches nobody says so without a subject.
+    /// Returns a node's own explanation of why no peer is reachable: a PEERS condition without a subject.
     private static Optional<Condition> selfReportedCause(Node node) {
         return node.conditions().stream()
                 .filter(condition ->

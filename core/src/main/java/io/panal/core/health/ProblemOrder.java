@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Puts each problem that follows from another one under its first cause.
+/// Orders problems so that each consequence is listed under its root cause.
 final class ProblemOrder {
-    /// Services may depend on each other in a circle.
+    /// Limits the length of a chain of causes, because service dependencies may form a cycle.
     private static final int CHAIN_MAX = 16;
 
     private static final Comparator<Problem> ORDER = Comparator.comparing(Problem::severity)
@@ -19,8 +19,8 @@ final class ProblemOrder {
 
     private ProblemOrder() {}
 
-    /// The causes, the worst first, each followed by its effects. An effect whose cause is not listed counts as
-    /// one.
+    /// Returns the root causes, most severe first, each followed by its consequences. A consequence whose cause is
+    /// not listed counts as a root cause.
     static List<Problem> groupByRootCause(Collection<Problem> found) {
         List<Problem> sorted = found.stream().sorted(ORDER).toList();
         Map<String, Problem> worstOfObject = new TreeMap<>();
@@ -52,7 +52,8 @@ final class ProblemOrder {
         return List.copyOf(arranged);
     }
 
-    /// A lesser problem explains no worse one: its alert would hide the other's.
+    /// Follows a problem's chain of causes to the root. A less severe problem never counts as a cause, because its
+    /// alert would hide the more severe problem.
     private static Problem findRootCause(Problem problem, Map<String, Problem> worstOfObject) {
         Problem cause = problem;
         for (int step = 0; step < CHAIN_MAX; step++) {

@@ -27,16 +27,17 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Lists what is wrong: the worst first, and each cause with what follows from it.
+/// Builds the swarm's list of problems: the most severe first, and each root cause followed by its consequences.
 public final class Problems {
-    /// The list crosses a link, and a person reads it.
+    /// Limits the problems in a response, because the list is sent between nodes and read by a person.
     private static final int LISTED_MAX = 500;
 
     private static final Duration ROOT_EXPIRY_WARNING_PERIOD = Duration.ofDays(30);
 
     private Problems() {}
 
-    /// The problems of a swarm. Reads every node, task and volume once.
+    /// Runs all health checks, and returns the swarm's problems in display order. Reads every node, task and
+    /// volume once.
     public static List<Problem> of(Observation observation) {
         List<Problem> all = new ArrayList<>(runCheck(Kind.NODES, NodeProblems::of, observation));
         all.addAll(runCheck(Kind.PEERS, Problems::findPeerProblems, observation));
@@ -59,7 +60,8 @@ public final class Problems {
         return deduplicateAndSort(all);
     }
 
-    /// Deployers and workers write what a check reads, so its failure must end neither the daemon nor the alerts.
+    /// Runs a health check, and converts a crash of the check into a critical problem. Checks read untrusted data
+    /// from deployers and workers, so a failure must stop neither the daemon nor the alerts.
     private static List<Problem> runCheck(Kind kind, Function<Observation, List<Problem>> check, Observation observation) {
         try {
             return check.apply(observation);
@@ -77,7 +79,8 @@ public final class Problems {
                 .toList();
     }
 
-    /// The problems of a node that knows nothing of the others.
+    /// Converts a node's local conditions to problems, for a node that has no information about the rest of the
+    /// swarm.
     public static List<Problem> ofNode(Problem.Subject node, List<Condition> conditions) {
         boolean isCutOff = conditions.stream()
                 .anyMatch(condition ->
@@ -90,7 +93,8 @@ public final class Problems {
                 .toList());
     }
 
-    /// Adds what a manager observes at this moment, which a stuck leader or a full disk keeps out of the state.
+    /// Merges a manager's current local conditions into the swarm's problems. A stuck leader or a full disk may
+    /// have kept these conditions out of the cluster state.
     public static List<Problem> withLocalConditions(List<Problem> ofSwarm, Problem.Subject node, List<Condition> conditions) {
         // For these kinds, the leader has compared several sources.
         List<Kind> leaderEvaluatedKinds = List.of(Kind.PEERS, Kind.CLOCK, Kind.NODES, Kind.ROUTES, Kind.SERVICES);
@@ -102,7 +106,7 @@ public final class Problems {
         return deduplicateAndSort(Stream.concat(ofNode(node, fresh).stream(), others).toList());
     }
 
-    /// Why nodes are cut off from the data path, by their ids.
+    /// Returns the reason for each node that is cut off from the overlay data path, by node ID.
     public static Map<String, String> dataPathFailures(View view) {
         Map<String, String> causes = new TreeMap<>();
         PeerProblems.of(view).forEach((node, condition) -> causes.put(node.id(), condition.cause()));
@@ -119,7 +123,8 @@ public final class Problems {
         return ProblemOrder.groupByRootCause(byId.values());
     }
 
-    /// A daemon is slow if its host waits for a disk or for processors, and that is then as severe.
+    /// Marks a slow daemon as a consequence of the host's disk or CPU stall, if any, and gives the stall the same
+    /// severity.
     private static void attributeToHostStall(Problem slow, Map<String, Problem> byId) {
         Stream.of(Kind.DISK, Kind.PROCESSES)
                 .map(kind ->
@@ -132,7 +137,8 @@ public final class Problems {
                 });
     }
 
-    /// The most severe problems, and a note that counts the others. Alerts need the whole list.
+    /// Returns the 500 most severe problems, plus a note that counts the omitted problems. Not for alerts, which
+    /// need the whole list.
     public static List<Problem> truncate(List<Problem> all) {
         if (all.size() <= LISTED_MAX) {
             return all;
@@ -183,6 +189,7 @@ public final class Problems {
         return found;
     }
 
+    /// Reports a failed or overdue backup of the swarm's state, and a stalled CA rotation.
     private static List<Problem> findSwarmProblems(Cluster cluster, Observation observation) {
         List<Condition> found = new ArrayList<>();
         Instant changed = cluster.meta().updatedAt();
@@ -220,7 +227,8 @@ public final class Problems {
                         .map(backup -> "the swarm's state is saved, but " + backup.warning()));
     }
 
-    /// For the leader, which can read the swarm's root certificate.
+    /// Returns a warning if the swarm's root CA certificate expires within 30 days. Called by the leader, which
+    /// can read the certificate.
     public static Optional<Condition> checkRootExpiry(Instant expiry, Instant now) {
         return expiry.isAfter(now.plus(ROOT_EXPIRY_WARNING_PERIOD))
                 ? Optional.empty()
@@ -231,7 +239,7 @@ public final class Problems {
                         .withSubject("root"));
     }
 
-    /// The first few names: `a, b, c and 4 more`.
+    /// Formats the alphabetically first three names and counts the rest: `a, b, c and 4 more`.
     public static String summarizeNames(Collection<String> names) {
         String first = names.stream().sorted().limit(3).collect(Collectors.joining(", "));
         return names.size() <= 3 ? first : "%s and %d more".formatted(first, names.size() - 3);

@@ -14,26 +14,30 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.Optional;
 
-/// A receiver of alerts. It is a secret, because a webhook's address is its password. The secret's labels have the
-/// settings.
+/// A webhook that receives alerts. The receiver is stored as a secret, because a webhook's URL is a credential;
+/// the secret's labels hold the settings.
 public record Receiver(Secret secret) {
+    /// Returns the alert receiver's name, which is the name of the secret.
     public String name() {
         return secret.spec().name();
     }
 
-    /// Never show it.
+    /// Returns the webhook's URL, which is a credential and must never be displayed or logged.
     public String address() {
         return new String(Base64.getMimeDecoder().decode(secret.spec().data()), StandardCharsets.UTF_8).strip();
     }
 
+    /// Returns the payload format that the receiver expects; generic JSON by default.
     public AlertFormat format() {
         return settings().find(Label.ALERT_FORMAT).orElse(AlertFormat.JSON);
     }
 
+    /// Returns how long a problem must last before an alert is sent, or the interval between pings.
     Duration period() {
         return settings().find(Label.ALERT_PERIOD).orElse(format().defaultPeriod());
     }
 
+    /// Returns the receiver's persisted open alerts and delivery status.
     public SentAlerts sentAlerts() {
         return secret.alerts().orElse(SentAlerts.NONE);
     }

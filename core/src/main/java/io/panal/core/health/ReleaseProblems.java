@@ -15,7 +15,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/// Services that run, but not as they were last deployed.
+/// Reports services whose last update was rolled back, and which therefore do not run the last deployed spec.
 final class ReleaseProblems {
     private ReleaseProblems() {}
 

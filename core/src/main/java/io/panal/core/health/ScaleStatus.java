@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/// How a service scales; the answer to `GET /panal/services/NAME/scaling`.
+/// The autoscaling status of a service, as returned by `GET /panal/services/NAME/scaling`.
 ///
-/// @param measure `requests` or `cpu`
-/// @param load the present load, in words
-/// @param steps the steps, with the times of the leader's clock
+/// @param measure the metric: `requests` or `cpu`
+/// @param load a description of the current load
+/// @param steps the recent scaling steps, with times on the leader's clock
 public record ScaleStatus(
         long min,
         long max,
@@ -23,7 +23,7 @@ public record ScaleStatus(
         LoadHistory history,
         List<Scaling.Step> steps,
         boolean stopped) {
-    /// @return empty if the service does not scale by load
+    /// Builds a service's autoscaling status from the measured load; empty if the service has no scaling policy.
     public static Optional<ScaleStatus> of(Service service, LoadHistory measured, Observation observation) {
         LoadHistory history = service.spec().replicas() == 0 ? measured.asleepUntil(observation.now()) : measured;
         List<Scaling.Step> steps = service.scaling().orElse(Scaling.NONE).steps().stream()

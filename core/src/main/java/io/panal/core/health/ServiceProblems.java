@@ -33,23 +33,30 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Services that do not run as they should; one problem for each, however many tasks it concerns.
+/// Diagnoses services that are not running as desired. Reports a single problem per service, however many tasks
+/// are affected.
 final class ServiceProblems {
-    /// In an update or a drain, a task may wait so long for its predecessor's place.
+    /// The time for which a task may be unschedulable without a report, because in an update or drain the task may
+    /// wait for its predecessor's place.
     private static final Duration PLACEMENT_GRACE = Duration.ofSeconds(10);
-    /// For an image, a health check or another service.
+    /// The time for which a starting task may wait for an image, a health check or another service without a
+    /// report.
     private static final Duration START_GRACE = Duration.ofMinutes(5);
-    /// Beside the grace period. The other nodes get 15 s of it to send their connections elsewhere.
+    /// The time allowed for stopping a task beyond the stop grace period, including 15 s for other nodes to
+    /// redirect connections.
     private static final Duration STOP_MARGIN = Duration.ofSeconds(18);
 
+    /// The minimum time for which a new task must run before a crash loop counts as over.
     private static final Duration RECOVERY_TIME = Duration.ofSeconds(15);
 
-    /// A worker of a queue may end by design, to free its memory, but not so soon.
+    /// The runtime below which a successful exit counts as premature. A queue worker may exit by design to free
+    /// memory, but not this soon.
     private static final Duration SHORT_LIFE = Duration.ofMinutes(10);
 
+    /// The runtime below which a failed task counts towards a slow crash loop.
     private static final Duration SLOW_LOOP = Duration.ofHours(1);
 
-    /// Those of SIGKILL and SIGTERM.
+    /// The exit codes after SIGKILL and SIGTERM.
     private static final List<Integer> SIGNAL_EXIT_CODES = List.of(137, 143);
 
     private final Observation observation;
@@ -74,6 +81,7 @@ final class ServiceProblems {
         return found;
     }
 
+    /// Reports a service that the leader no longer reconciles after an exception.
     private Optional<Problem> findQuarantine(Service service) {
         String name = service.spec().name();
         return Optional.ofNullable(observation.quarantined().get(service.id()))
@@ -115,6 +123,8 @@ final class ServiceProblems {
                 .map(problem -> outage.isPresent() ? asOutage(problem, service) : problem);
     }
 
+    /// Escalates a problem to critical because no task is ready, and links the problem to any dependency that is
+    /// down.
     private Problem asOutage(Problem problem, Service service) {
         String cause = service.spec().extensions().dependsOn().keySet().stream()
                 .flatMap(name -> ServiceBindings.find(service, name, view).stream())
@@ -127,7 +137,7 @@ final class ServiceProblems {
                 .withRootCause(problem.follows().isEmpty() ? cause : problem.follows());
     }
 
-    /// A run of a scheduled job that has made the leader skip the next one.
+    /// Reports a run of a scheduled job that has lasted so long that the leader skipped the next run.
     private Optional<Problem> findHungRun(Service service) {
         Optional<Instant> startedAt = service.jobStatus().flatMap(Service.JobStatus::lastExecution);
         Optional<Instant> skipped = service.spec()
@@ -183,8 +193,8 @@ final class ServiceProblems {
         return serviceProblem(service, last.meta().updatedAt(), cause, remedy).map(problem -> problem.withRootCause(faultyNodeOf(last)));
     }
 
-    /// A rejected task has never run, so it has no output. One rejection for another cause than the image may
-    /// pass.
+    /// Reports a slot whose latest tasks were rejected by the node; such tasks never ran, and have no output. A
+    /// single rejection may be transient and is ignored, unless the image is unavailable.
     private Optional<Problem> findRejection(Service service, List<Task> slot) {
         Task head = slot.getFirst();
         boolean isOld = !head.origin().revision().equals(service.revision());
@@ -231,7 +241,8 @@ final class ServiceProblems {
                         "check that node's connection to the registry, or run `docker service rollback %s`"));
     }
 
-    /// A loop is over when a task has run twice as long as the one before it.
+    /// Reports a crash loop, an OOM kill or a long-pending restart in a slot. A loop is over once the current task
+    /// has run twice as long as the previous task.
     private Optional<Problem> findCrashLoop(Service service, List<Task> slot) {
         Task head = slot.getFirst();
         if (head.pace().crashes() == 0 && slot.size() == 1) {
@@ -283,7 +294,8 @@ final class ServiceProblems {
                 .orElse(Duration.ZERO);
     }
 
-    /// Two tasks in a row that ran too long to count as crashes, and ended by themselves within an hour.
+    /// Reports a slot in which two consecutive tasks exited spontaneously within an hour, but ran too long to
+    /// count as crashes.
     private Optional<Problem> findSlowCrashLoop(Service service, List<Task> slot) {
         if (!hasEndedEarly(slot, 1) || !hasEndedEarly(slot, 2)) {
             return Optional.empty();
@@ -296,7 +308,8 @@ final class ServiceProblems {
         return problemWithLogHint(service, slot.get(2), "its tasks end again and again: " + describeExit(slot.get(1)));
     }
 
-    /// The first end may be the beginning of a loop, or a user's `docker kill`.
+    /// Returns a note for a single premature exit, which may be the start of a loop. An exit by signal is ignored,
+    /// because the cause may be a user's `docker kill`.
     private Optional<Problem> findSingleExit(Service service, List<Task> slot) {
         if (!hasEndedEarly(slot, 1)) {
             return Optional.empty();
@@ -315,7 +328,10 @@ final class ServiceProblems {
                 .map(problem -> problem.withSeverity(Severity.NOTE));
     }
 
-    /// @param age 1 for the task before the slot's present one
+    /// Returns whether an earlier task in a slot exited prematurely: with success within 10 minutes, or with a
+    /// failure within an hour.
+    ///
+    /// @param age the position in the slot's history; 1 for the current task's predecessor
     private boolean hasEndedEarly(List<Task> slot, int age) {
         if (slot.size() <= age
                 || !slot.getFirst().isLive()
@@ -348,6 +364,7 @@ final class ServiceProblems {
                 "`docker service logs --tail 20 %1$s` shows the last output" + ifMeant);
     }
 
+    /// Reports a slot whose current task has waited too long to be scheduled or to become ready.
     private Optional<Problem> findStuckTask(Service service, List<Task> slot, boolean isOutage) {
         Task head = slot.getFirst();
         TaskStatus status = head.status();
@@ -392,7 +409,8 @@ final class ServiceProblems {
                 .map(problem -> problem.withRootCause(faultyNodeOf(head).or(() -> lost)));
     }
 
-    /// The task's own text about a volume names commands that give data up; the volume's problem has the cure.
+    /// Explains why a task has no node. A volume error is reworded, because the task's own message suggests
+    /// commands that discard data; the volume's problem has the remedy.
     private static String describeUnscheduled(TaskStatus status, List<Volume> volumes) {
         List<String> places = volumes.stream()
                 .filter(volume -> volume.owner().isPresent())
@@ -468,7 +486,8 @@ final class ServiceProblems {
                         unexpectedlyDownNodes.stream().filter(node -> matchesPlacement(service, node)).findFirst()));
     }
 
-    /// Also finds the tasks of a service that was removed.
+    /// Reports a task on a node that is still running after the time allowed for stopping, including tasks of
+    /// removed services.
     private Optional<Problem> findOverdueStop(Node node) {
         return view.tasksOn(node.id()).stream()
                 .filter(task -> !task.isDesired() && task.status().state() == TaskState.RUNNING && !node.isDown())
@@ -521,11 +540,15 @@ final class ServiceProblems {
         return nodeOf(task).filter(node -> NodeProblems.isUnexpectedlyDown(node) || node.isImpaired());
     }
 
+    /// Builds a service's problem whose remedy is `panal service why`, followed by a description of that command's
+    /// output.
     private Optional<Problem> problemWithWhyHint(Service service, Instant stamp, String cause, String outputDescription) {
         return serviceProblem(service, stamp, cause, "`panal service why %s` " + outputDescription).map(Problem::withTaskReferral);
     }
 
-    /// @param remedyFormat a format for the service's name
+    /// Builds a service's problem: a warning if a task still runs steadily, and otherwise critical.
+    ///
+    /// @param remedyFormat a format string whose argument is the service's name
     private Optional<Problem> serviceProblem(Service service, Instant stamp, String cause, String remedyFormat) {
         String name = service.spec().name();
         Severity severity = Outages.hasSteadyTask(service, observation) ? Severity.WARNING : Severity.CRITICAL;

@@ -27,13 +27,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Standbys that are missing, late or too costly, and those that have taken over.
+/// Reports standbys (replicas of volumes on other nodes) that are missing, lagging or too costly, and recent
+/// failovers.
 final class StandbyProblems {
     private static final Duration GRACE = Duration.ofSeconds(30);
     private static final Duration FIRST_COPY_GRACE = Duration.ofMinutes(5);
+    /// The transfer rate that is assumed when computing the deadline for a standby's first copy.
     private static final long SLOWEST_BYTES_PER_SECOND = 5_000_000;
 
-    /// Long enough for each receiver of alerts to be told. A note remains for a day.
+    /// The time for which an automatic failover stays a warning, long enough to alert every receiver. A note
+    /// remains for a day.
     private static final Duration FAILOVER_WARNING_RETENTION = Duration.ofHours(1);
 
     private static final Duration FAILOVER_NOTE_RETENTION = Duration.ofDays(1);
@@ -80,7 +83,8 @@ final class StandbyProblems {
                 remedy.formatted(last.from(), volume.name()));
     }
 
-    /// What to do about a volume that its owner cannot serve; empty if it has no whole standby.
+    /// Returns the advice to fail over a volume that the owner cannot serve, with the expected data loss; empty if
+    /// the volume has no complete standby.
     static Optional<String> failoverRemedy(Volume volume, Observation observation) {
         View view = observation.view();
         Optional<StandbyGroup> found =
@@ -111,6 +115,7 @@ final class StandbyProblems {
                         .orElseGet(() -> ". If a task needs it, that happens by itself " + describeGrace(group, observation)));
     }
 
+    /// Returns the ending of a sentence that states when the automatic failover will happen.
     private static String describeGrace(StandbyGroup group, Observation observation) {
         Optional<Instant> announcedAt = observation.view()
                 .nodes()
@@ -206,7 +211,8 @@ final class StandbyProblems {
                         "push the image to a registry that its node reaches"));
     }
 
-    /// A copy is late when a whole round is missing.
+    /// Returns a warning if the standby has missed a whole replication round, the first copy is overdue, or rounds
+    /// keep failing.
     private Optional<Condition> findReplicationLag() {
         if (group.isDormant()) {
             return Optional.empty();
@@ -249,6 +255,8 @@ final class StandbyProblems {
                                 "wait for the move, or bring the service's missing members back"));
     }
 
+    /// Returns a warning if a replication round pauses the services for over a tenth of the interval, or takes
+    /// longer than the interval.
     private Optional<Condition> findCostlyRound(Standby.Copy copy) {
         long interval = group.interval().toSeconds();
         String remedy = "raise %s, put the volumes on btrfs, or let the database replicate itself"

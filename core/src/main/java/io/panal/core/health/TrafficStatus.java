@@ -13,12 +13,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/// What a route's clients get; the answer to `GET /panal/traffic` is a list of these.
+/// The request statistics of an HTTPS route, as listed by `GET /panal/traffic`.
 ///
-/// @param total since this leader leads
-/// @param recent the last five minutes
-/// @param failure empty unless a lasting share of the requests fails
-/// @param steps see [RouteHistory#steps]; only if one service was asked for
+/// @param total the counts since the current leader was elected
+/// @param recent the counts of the last five minutes
+/// @param failure a description of a persistently high error rate; otherwise empty
+/// @param steps the time series from [RouteHistory#steps]; only if a single service was requested
 public record TrafficStatus(
         String name,
         String service,
@@ -26,16 +26,16 @@ public record TrafficStatus(
         RequestCounts recent,
         String failure,
         List<RequestCounts> steps) {
-    /// The answer crosses a link, and one page draws it.
+    /// Limits the routes with a time series in a response, which is sent between nodes and drawn on a single page.
     private static final int TIME_SERIES_MAX = 20;
 
     public TrafficStatus {
         steps = List.copyOf(steps);
     }
 
-    /// The routes that have had requests.
+    /// Returns the statistics of the routes that have received requests, sorted by name.
     ///
-    /// @param serviceName the name of a service; empty for all
+    /// @param serviceName the name of a service; empty for all services
     public static List<TrafficStatus> all(String serviceName, Observation observation) {
         Instant now = observation.now().plus(observation.ahead());
         List<TrafficStatus> all = new ArrayList<>();

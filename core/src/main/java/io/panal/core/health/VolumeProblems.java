@@ -21,9 +21,10 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Pinned volumes that cannot be used, moved or backed up.
+/// Reports pinned volumes that cannot be used, moved or backed up.
 final class VolumeProblems {
-    /// A failed move has left the volume where it was, and its user may be content with that.
+    /// The time for which a failed move or restore stays reported. The volume has stayed in place, which the user
+    /// may accept.
     private static final Duration FAILED_TRANSFER_RETENTION = Duration.ofDays(1);
 
     private static final Duration STALL_TIMEOUT = Duration.ofMinutes(5);
@@ -52,7 +53,9 @@ final class VolumeProblems {
                 .map(what -> Problem.of(object, what).withRootCause(owner.filter(NodeProblems::isUnexpectedlyDown)));
     }
 
-    /// A restore loses all that is newer than its backup, so only data that is known to be gone gets that cure.
+    /// Returns a condition if the volume's node is removed, down, drained or unwritable, or the data is missing.
+    ///
+    /// A restore loses all writes since the backup, and so is suggested only for data that is known to be lost.
     private Optional<Condition> findUnavailability() {
         if (volume.owner().isEmpty() || volume.transfer().isPresent()) {
             return Optional.empty();
@@ -118,7 +121,9 @@ final class VolumeProblems {
                         .formatted(volume.name()));
     }
 
-    /// @param causeFormat a format for its node's name
+    /// Builds the condition for a volume that tasks cannot use.
+    ///
+    /// @param causeFormat a format string whose argument is the hostname of the volume's node
     private Optional<Condition> unusableCondition(String causeFormat, String remedy) {
         Instant stamp = owner.isPresent() && volume.condition().state() != Volume.State.MISSING
                 ? owner.get().meta().updatedAt()
@@ -128,7 +133,8 @@ final class VolumeProblems {
         return Optional.of(new Condition(Kind.VOLUMES, "", severity(), observation.toWallClock(stamp), cause, remedy));
     }
 
-    /// By what clients feel. Nobody misses an unused volume while its node is away, but its loss is news.
+    /// Returns the severity of an unusable volume by the impact on clients. An unused volume is only a note while
+    /// the node is down, but a warning if lost.
     private Severity severity() {
         List<Service> users = VolumeClaims.users(volume.name(), observation.view());
         if (users.isEmpty()) {
@@ -186,7 +192,8 @@ final class VolumeProblems {
                         warning("backup", due, "the backup of volume %s is overdue: %s".formatted(name, good), again)));
     }
 
-    /// A run that hangs has settled its scheduled time, so its start counts too.
+    /// Returns the time since which a backup or verification is overdue, if at all. A hung run has already
+    /// consumed its scheduled time, so the run's start counts too.
     private Optional<Instant> findOverdueSince(Optional<Instant> dueAt, boolean isCheck) {
         Optional<Instant> startedAt = volume.backups()
                 .current()
@@ -195,7 +202,8 @@ final class VolumeProblems {
         return dueAt.filter(observation::isOverdue).or(() -> startedAt.filter(observation::isOverdue));
     }
 
-    /// What keeps the older snapshots from being deleted.
+    /// Returns a warning if the last successful backup is suspiciously small or has a warning, which prevents the
+    /// deletion of older snapshots.
     private Optional<Condition> findRetentionProblem(Volume.Outcome good) {
         String backup = "the last backup of volume " + volume.name();
         Optional<Volume.Size> small = good.size().filter(Volume.Size::isSuspiciouslySmall);

@@ -1,6 +1,7 @@
-/// Says what is wrong with a swarm, and when to tell whom. Start at [Problems].
+/// Detects the problems of a swarm, and decides when to alert which receiver. Start at [Problems].
 ///
-/// **Invariant:** only this package judges. Commands, pages, metrics and alerts show its list.
+/// **Invariant:** only this package decides what counts as a problem. Commands, dashboard pages, metrics and
+/// alerts display this package's list.
 @NullMarked
 package io.panal.core.health;
 

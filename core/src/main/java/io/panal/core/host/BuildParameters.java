@@ -6,23 +6,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Parameters of requests for builds.
+/// The records for the query parameters of the build routes.
 public final class BuildParameters {
     private BuildParameters() {}
 
-    /// `POST /build`.
+    /// The query parameters of `POST /build`.
     ///
-    /// @param version 2 for BuildKit's messages and session; otherwise the classic builder answers
+    /// @param version the builder version: 2 for BuildKit's messages and session; otherwise the classic builder
+    ///     responds
     public record Order(
             @Parameter(since = 38) String version,
             @JsonUnwrapped Source source,
             @JsonUnwrapped Result result,
             @JsonUnwrapped Commands commands) {}
 
-    /// The input of a build.
+    /// The query parameters that select a build's input.
     ///
-    /// @param buildargs an argument without a value is not set at the client either
-    /// @param target    the requested stage; empty for the last one
+    /// @param buildargs the build arguments; an argument without a value is not set at the client either
+    /// @param target the requested stage; empty for the last stage
     public record Source(
             String dockerfile,
             String remote,
@@ -36,16 +37,16 @@ public final class BuildParameters {
             boolean nocache,
             boolean pull) {}
 
-    /// The output of a build.
+    /// The query parameters that describe a build's output.
     ///
-    /// @param quiet whether to print only the image's id
+    /// @param quiet whether to print only the image ID
     public record Result(
             @Parameter("t") List<String> tags,
             @Parameter(errorPrefix = "error reading labels") Map<String, String> labels,
             @Parameter("q") boolean quiet,
             boolean squash) {}
 
-    /// The containers in which its commands run.
+    /// The query parameters that configure the containers for a build's `RUN` steps.
     public record Commands(
             @JsonUnwrapped Room room,
             String networkmode,
@@ -58,9 +59,9 @@ public final class BuildParameters {
             String isolation,
             String securityopt) {}
 
-    /// The limits of these containers.
+    /// The memory and CPU limits for the containers of a build.
     ///
-    /// @param memswap memory and swap together
+    /// @param memswap the limit for memory and swap together, in bytes
     public record Room(
             long memory,
             long memswap,
@@ -71,9 +72,9 @@ public final class BuildParameters {
             String cpusetcpus,
             String cpusetmems) {}
 
-    /// `POST /build/prune`.
+    /// The query parameters of `POST /build/prune`, all in bytes.
     ///
-    /// @param keepStorage the former name of `reservedSpace`
+    /// @param keepStorage the deprecated name of `reservedSpace`
     public record Prune(
             @Parameter(value = "keep-storage", errorPrefix = Prune.INVALID_SIZE)
             long keepStorage,

@@ -2,8 +2,8 @@ package io.panal.core.host;
 
 import java.util.Optional;
 
-/// `POST /networks/X/connect`.
+/// The body of `POST /networks/X/connect`, which attaches a container to a network.
 ///
-/// @param container its name or id
+/// @param container the container's name or ID
 @GoName("network.ConnectOptions")
 public record ConnectContainer(String container, Optional<EndpointConfig> endpointConfig) {}

@@ -12,12 +12,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// What runs in a container, independent of its host (Engine API, ContainerConfig).
+/// The host-independent configuration of a container (Engine API, ContainerConfig).
 ///
-/// @param exposedPorts the ports, as the client wrote them, each with an empty object; see [#ports]
-/// @param volumes      paths in the container, each with an empty object
-/// @param macAddress   on the network in its network mode
-/// @param networkDisabled means the network mode `none`, whatever the request says of networks
+/// @param exposedPorts the ports as sent by the client, each mapped to an empty object; see [#ports]
+/// @param volumes the volume paths in the container, each mapped to an empty object
+/// @param macAddress the MAC address on the network that the network mode names
+/// @param networkDisabled whether to force the network mode `none`, overriding all other network settings
 @JsonInclude(Include.NON_DEFAULT)
 @Ignored(
         fields = {"OnBuild", "Shell"},
@@ -36,15 +36,16 @@ public record ContainerConfig(
         boolean networkDisabled,
         Optional<ContainerSpec.HealthConfig> healthcheck) {
 
-    /// Each port that the container or its image exposes, as `number/protocol`.
+    /// Returns each port that the container or the image exposes, as `number/protocol`.
     public List<String> ports(List<String> imagePorts) {
         return ExposedPorts.expandAll(imagePorts, exposedPorts.keySet());
     }
 
-    /// Empty fields use the image's values.
+    /// The settings of a container's main process. Empty fields default to the image's values.
     ///
-    /// @param entrypoint an empty list removes the image's; one empty word removes the image's command too
-    /// @param stopTimeout in seconds; negative means no limit
+    /// @param entrypoint the entrypoint; an empty list removes the image's entrypoint, and a single empty string
+    ///     also removes the image's command
+    /// @param stopTimeout the stop timeout in seconds; negative for no limit
     @JsonInclude(Include.NON_DEFAULT)
     public record Command(
             @JsonFormat(with = Feature.ACCEPT_SINGLE_VALUE_AS_ARRAY)
@@ -59,9 +60,9 @@ public record ContainerConfig(
             String stopSignal,
             Optional<Integer> stopTimeout) {}
 
-    /// The connections of its standard streams.
+    /// The settings for a container's stdin, stdout, stderr and TTY.
     ///
-    /// @param stdinOnce whether its input ends when the first attached client disconnects
+    /// @param stdinOnce whether stdin is closed when the first attached client disconnects
     @JsonInclude(Include.NON_DEFAULT)
     public record Streams(
             boolean attachStdin,

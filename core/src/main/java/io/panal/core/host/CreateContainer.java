@@ -3,11 +3,13 @@ package io.panal.core.host;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.util.Map;
 
-/// `POST /containers/create`.
+/// The body of `POST /containers/create`.
 @GoName("container.CreateRequest")
 public record CreateContainer(
         @JsonUnwrapped ContainerConfig config, HostConfig hostConfig, NetworkingConfig networkingConfig) {
-    /// @param endpointsConfig the endpoints, by network name or id
+    /// The networks to which a new container is attached.
+    ///
+    /// @param endpointsConfig the endpoint settings, by network name or ID
     @GoName("network.NetworkingConfig")
     public record NetworkingConfig(Map<String, EndpointConfig> endpointsConfig) {}
 }

@@ -5,9 +5,9 @@ import com.fasterxml.jackson.annotation.JsonFormat.Feature;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 
-/// `POST /containers/X/exec`.
+/// The body of `POST /containers/X/exec`, which prepares a command for `docker exec`.
 ///
-/// @param consoleSize rows and columns of its terminal, unless the request to start it has others
+/// @param consoleSize the terminal's rows and columns, unless the start request overrides the size
 @GoName("container.ExecOptions")
 @Ignored(
         fields = {"AttachStdout", "AttachStderr", "Detach"},

@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// A container's settings for one network (Engine API, EndpointSettings).
+/// A container's settings for a single network (Engine API, EndpointSettings).
 ///
-/// @param ipAddress the address from an earlier `inspect`; shows whether the MAC address was chosen or derived
-///     from this address
-/// @param driverOpts its interface's name, and kernel settings for it
-/// @param gwPriority of all networks with a gateway, the one with the highest priority gets the default route;
-/// equal ones are ordered by name
+/// @param ipAddress the address from an earlier `inspect`, which shows whether the MAC address was chosen or
+///     derived from the address
+/// @param driverOpts the interface's name and sysctls
+/// @param gwPriority the gateway priority: the network with the highest priority gets the default route, and ties
+///     are broken by name
 @GoName("network.EndpointSettings")
 @JsonInclude(Include.NON_DEFAULT)
 @Ignored(
@@ -36,11 +36,11 @@ public record EndpointConfig(
         @JsonProperty("IPAddress") String ipAddress,
         Map<String, String> driverOpts,
         long gwPriority) {
-    /// No settings.
+    /// The endpoint configuration with no option set.
     public static final EndpointConfig DEFAULT =
             new EndpointConfig(Optional.empty(), List.of(), List.of(), "", "", Map.of(), 0);
 
-    /// The chosen addresses.
+    /// The static IP addresses that the user requests for a container on a network.
     @GoName("network.EndpointIPAMConfig")
     @JsonInclude(Include.NON_DEFAULT)
     public record Addresses(
@@ -48,18 +48,19 @@ public record EndpointConfig(
             @JsonProperty("IPv6Address") String ipv6Address,
             @JsonProperty("LinkLocalIPs") List<String> linkLocalIps) {}
 
-    /// Whether nothing is chosen. The docker client sends an empty `IPAMConfig` then.
+    /// Returns whether all endpoint settings are at the defaults. An empty `IPAMConfig` counts as a default,
+    /// because the docker client sends the empty object when the user sets nothing.
     public boolean hasNoSettings() {
         boolean hasNoAddresses = ipamConfig.stream().allMatch(new Addresses("", "", List.of())::equals);
         return hasNoAddresses && withoutAddresses().equals(DEFAULT);
     }
 
-    /// Returns the same settings without chosen IP addresses.
+    /// Returns a copy without `IPAMConfig`, which holds the requested static IP addresses.
     public EndpointConfig withoutAddresses() {
         return new EndpointConfig(Optional.empty(), links, aliases, macAddress, ipAddress, driverOpts, gwPriority);
     }
 
-    /// The same settings with this MAC address.
+    /// Returns a copy of these endpoint settings with a different MAC address.
     public EndpointConfig withMacAddress(String mac) {
         return new EndpointConfig(ipamConfig, links, aliases, mac, ipAddress, driverOpts, gwPriority);
     }

@@ -1,13 +1,13 @@
 package io.panal.core.host;
 
-/// Parameters of requests for a container's files, except the path, which may contain any bytes.
+/// The records for the query parameters of `docker cp` requests, except `path`, which may contain arbitrary bytes.
 public final class FileParameters {
     private FileParameters() {}
 
-    /// `PUT /containers/X/archive`.
+    /// The query parameters of `PUT /containers/X/archive`, which copies files into a container.
     ///
-    /// @param noOverwriteDirNonDir refuses to replace a file by a directory, or a directory by a file
-    /// @param copyUidGid           gives the files to the container's user, if it has one
+    /// @param noOverwriteDirNonDir whether to reject replacing a file with a directory, or the reverse
+    /// @param copyUidGid whether the container's user, if set, becomes the owner of the files
     public record Arrival(
             boolean noOverwriteDirNonDir,
             @Parameter("copyUIDGID") boolean copyUidGid) {}

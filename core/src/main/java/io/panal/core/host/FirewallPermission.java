@@ -2,7 +2,8 @@ package io.panal.core.host;
 
 /// The administrator's permission for the daemon to open the host's firewalls for Panal's own packets.
 public final class FirewallPermission {
-    /// Only its existence counts. The package and `panal doctor --fix` create it.
+    /// The marker file whose existence allows the daemon to open the host's firewalls. The installation package
+    /// and `panal doctor --fix` create the file.
     public static final String FILE = "/etc/panal/open-firewall";
 
     private FirewallPermission() {}

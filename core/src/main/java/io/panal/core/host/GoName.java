@@ -5,10 +5,11 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/// A record's name in Docker's error messages about values of a wrong type.
+/// Specifies the Go type name under which a record appears in Docker's error messages about values of the wrong
+/// type.
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
 public @interface GoName {
-    /// Package and type: `container.CreateRequest`.
+    /// Returns the qualified Go type name, such as `container.CreateRequest`.
     String value();
 }

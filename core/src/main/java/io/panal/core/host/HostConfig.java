@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// A container's settings for its host (Engine API, HostConfig).
+/// The host-specific settings of a container (Engine API, HostConfig).
 ///
-/// @param portBindings the host's ports by the container's port, `number/protocol`
-/// @param consoleSize rows and columns of its terminal at the start
+/// @param portBindings the host ports, keyed by container port as `number/protocol`
+/// @param consoleSize the terminal's initial rows and columns
 @JsonInclude(Include.NON_DEFAULT)
 @Ignored(fields = "ContainerIDFile", because = "the client writes this file itself")
 @Ignored(fields = "Cgroup", because = "Docker has never used it", option = "HostConfig.Cgroup")
@@ -37,10 +37,10 @@ public record HostConfig(
         Optional<Long> memorySwappiness,
         Map<String, String> annotations,
         List<Integer> consoleSize) {
-    /// A container's rights.
+    /// A container's privileges and security settings: capabilities, devices, sysctls and ulimits.
     ///
-    /// @param maskedPaths   hidden paths; empty for the defaults, an empty list for none
-    /// @param readonlyPaths read-only paths, with the same rule
+    /// @param maskedPaths the hidden paths; absent for the defaults, an empty list for none
+    /// @param readonlyPaths the read-only paths; absent for the defaults, an empty list for none
     @JsonInclude(Include.NON_DEFAULT)
     public record Rights(
             boolean privileged,
@@ -61,16 +61,19 @@ public record HostConfig(
             Map<String, String> sysctls,
             List<ContainerSpec.Ulimit> ulimits) {}
 
-    /// @param cgroupPermissions a combination of r, w and m
+    /// A host device that is mapped into a container (`--device`).
+    ///
+    /// @param cgroupPermissions a combination of r (read), w (write) and m (mknod)
     @GoName("container.DeviceMapping")
     @JsonInclude(Include.NON_DEFAULT)
     public record Device(String pathOnHost, String pathInContainer, String cgroupPermissions) {}
 
-    /// Devices from vendors' descriptions instead of device nodes (`--gpus`, `--device acme.com/tool=1`).
+    /// A request for devices by vendor specification instead of device node (`--gpus`,
+    /// `--device acme.com/tool=1`).
     ///
-    /// @param driver       `cdi` for names such as `acme.com/tool=1`; anything else means GPUs
-    /// @param count        -1 for all
-    /// @param capabilities alternatives, each a set of required capabilities
+    /// @param driver the driver: `cdi` for names such as `acme.com/tool=1`; any other value means GPUs
+    /// @param count the number of devices; -1 for all
+    /// @param capabilities the alternatives, each a set of required capabilities
     @GoName("container.DeviceRequest")
     @JsonInclude(Include.NON_DEFAULT)
     public record DeviceRequest(
@@ -80,11 +83,11 @@ public record HostConfig(
             List<List<String>> capabilities,
             Map<String, String> options) {}
 
-    /// The namespaces that it does not share.
+    /// The namespace modes, parent cgroup and runtime of a container.
     ///
-    /// @param networkMode  a network, `none`, `host` or `container:NAME`
-    /// @param cgroupParent relative to the control groups' root
-    /// @param runtime      the name of the program that creates the container; empty for the default
+    /// @param networkMode a network's name, `none`, `host` or `container:NAME`
+    /// @param cgroupParent the parent cgroup, relative to the cgroup root
+    /// @param runtime the name of the OCI runtime; empty for the default
     @JsonInclude(Include.NON_DEFAULT)
     @Refused(
             field = "UsernsMode",
@@ -103,9 +106,9 @@ public record HostConfig(
             String usernsMode,
             String isolation) {}
 
-    /// The same container with these shared namespaces.
+    /// Returns a copy with different PID and IPC modes, and with the default runtime filled in.
     ///
-    /// @param defaultRuntime the runtime for a container that names no runtime
+    /// @param defaultRuntime the runtime to use if the container names none
     public HostConfig withNamespaceModes(String pidMode, String ipcMode, String defaultRuntime) {
         var other = new Namespaces(
                 namespaces.networkMode(),
@@ -120,11 +123,11 @@ public record HostConfig(
         return withNamespacesAndNames(other, names);
     }
 
-    /// Its file systems besides its image.
+    /// A container's mounts and file system settings.
     ///
-    /// @param tmpfs   options of mount(8) by path in the container
+    /// @param tmpfs the mount(8) options of each tmpfs, by path in the container
     /// @param shmSize the size of `/dev/shm`, in bytes
-    /// @param volumeDriver the driver for the volumes in `binds`, and for anonymous ones
+    /// @param volumeDriver the driver for the volumes in `binds`, and for anonymous volumes
     @JsonInclude(Include.NON_DEFAULT)
     @Refused(
             field = "StorageOpt",
@@ -139,10 +142,10 @@ public record HostConfig(
             long shmSize,
             String volumeDriver) {}
 
-    /// How it resolves names.
+    /// A container's name resolution settings: DNS, extra hosts and links.
     ///
-    /// @param extraHosts `name:address`
-    /// @param links      `container:name`
+    /// @param extraHosts the entries for `/etc/hosts`, as `name:address`
+    /// @param links the legacy links, as `container:name`
     @JsonInclude(Include.NON_DEFAULT)
     public record Names(
             List<String> dns,
@@ -151,8 +154,8 @@ public record HostConfig(
             List<String> extraHosts,
             List<String> links) {}
 
-    /// Limits for reading and writing disks, in bytes or operations per second, and its share when others use them
-    /// too.
+    /// A container's block IO settings per device: read and write limits in bytes or operations per second, and
+    /// relative weights.
     @JsonInclude(Include.NON_DEFAULT)
     public record DiskRates(
             List<DiskWeight> blkioWeightDevice,
@@ -166,40 +169,49 @@ public record HostConfig(
         }
     }
 
-    /// @param path   of the device
-    /// @param weight 10 to 1000
+    /// A container's relative block IO weight on a device.
+    ///
+    /// @param path the path of the device
+    /// @param weight the weight, from 10 to 1000
     @GoName("blkiodev.WeightDevice")
     public record DiskWeight(String path, int weight) {}
 
+    /// A block IO limit on a device.
+    ///
     /// @param path the path of the device
+    /// @param rate the limit, in bytes or operations per second
     @GoName("blkiodev.ThrottleDevice")
     public record DiskRate(String path, @Unsigned long rate) {}
 
+    /// A container's log driver and its options.
+    ///
     /// @param type the driver's name
     @JsonInclude(Include.NON_DEFAULT)
     public record LogConfig(String type, Map<String, String> config) {}
 
-    /// @param hostPort empty or 0 for a free one; `from-to` for one of these
+    /// The host address and port on which a container port is published.
+    ///
+    /// @param hostPort the port; empty or 0 for any free port, or `from-to` for a port in that range
     @GoName("nat.PortBinding")
     public record PortBinding(String hostIp, String hostPort) {}
 
-    /// The same container with only those disk shares that its host supports.
+    /// Returns a copy without the block IO weights that the host does not support.
     ///
-    /// @param supportsWeight    for all disks together
-    /// @param supportsDeviceWeights for single disks
+    /// @param supportsWeight whether the host supports a weight for all devices together
+    /// @param supportsDeviceWeights whether the host supports weights per device
     public HostConfig withSupportedIoWeights(boolean supportsWeight, boolean supportsDeviceWeights) {
         DiskRates rates = supportsDeviceWeights ? diskRates : diskRates.withoutWeights();
         return withLimits(supportsWeight ? resources : resources.withoutBlkioWeight(), rates, restartPolicy);
     }
 
-    /// The same container with these links.
+    /// Returns a copy with different legacy container links (`--link`).
     public HostConfig withLinks(List<String> links) {
         var linked = new Names(names.dns(), names.dnsOptions(), names.dnsSearch(), names.extraHosts(), links);
         return withNamespacesAndNames(namespaces, linked);
     }
 
-    /// The same container with another restart policy, and with its processor limit as a quota. Empty fields
-    /// change nothing.
+    /// Returns a copy with a new restart policy, and with the CPU limit expressed as a quota. An empty policy or a
+    /// quota of 0 keeps the current value.
     public HostConfig withRestartPolicyAndQuota(Optional<RestartPolicy> policy, long cpuQuota) {
         Resources limits = cpuQuota == 0 ? resources : resources.withCpuQuota(cpuQuota);
         return withLimits(limits, diskRates, policy.or(() -> restartPolicy));

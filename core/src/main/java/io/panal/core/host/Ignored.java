@@ -6,24 +6,27 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/// Fields of a request that are accepted without any effect. So are fields that no record names, with a warning.
+/// Declares fields of a request record that are accepted but have no effect. Unknown fields are also accepted,
+/// with a warning.
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
 @Repeatable(Ignored.All.class)
 public @interface Ignored {
-    /// The API's names.
+    /// Returns the JSON names of the ignored fields.
     String[] fields();
 
-    /// Why they are not needed, as a sentence without its full stop.
+    /// Returns the reason why the fields are not needed, as a sentence without a full stop.
     String because();
 
-    /// The docker client's option, if its user may expect an effect: the answer then contains a warning.
+    /// Returns the Docker CLI option to name in a warning, if users may expect an effect; empty to ignore the
+    /// fields silently.
     String option() default "";
 
-    /// For several of them on one record.
+    /// The container annotation that makes [Ignored] repeatable.
     @Retention(RetentionPolicy.RUNTIME)
     @Target(ElementType.TYPE)
     @interface All {
+        /// Returns the repeated [Ignored] annotations of a record.
         Ignored[] value();
     }
 }

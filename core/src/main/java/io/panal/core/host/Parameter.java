@@ -5,22 +5,24 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/// How a record's component appears in a request's query.
+/// Describes how a record component maps to a query parameter of a request.
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.RECORD_COMPONENT)
 public @interface Parameter {
-    /// The API's name; empty for the component's own name.
+    /// Returns the query parameter's name; empty to use the component's name.
     String value() default "";
 
-    /// The first minor version of API 1 with this parameter. As in dockerd, it is ignored from older clients.
+    /// Returns the first minor API version that has this parameter. As in dockerd, the parameter is ignored from
+    /// older clients.
     int since() default 0;
 
-    /// The last minor version with this parameter.
+    /// Returns the last minor API version that has this parameter.
     int until() default Integer.MAX_VALUE;
 
-    /// Whether its value is one JSON document, although the component is a list of texts.
+    /// Returns whether a list of strings is sent as a single JSON document, rather than by repeating the
+    /// parameter.
     boolean json() default false;
 
-    /// The beginning of the error message for an invalid value.
+    /// Returns the prefix of the error message for an invalid value.
     String errorPrefix() default "";
 }

@@ -6,28 +6,30 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/// A field of a request that Docker honours or refuses, and Panal does not support; with advice for the user.
+/// Declares a request field that Panal rejects as unsupported, with advice for the user. Docker either supports or
+/// also rejects the field.
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
 @Repeatable(Refused.All.class)
 public @interface Refused {
-    /// The API's name.
+    /// Returns the JSON name of the unsupported field.
     String field();
 
-    /// The name that users know: an option of the docker client, or the field itself.
+    /// Returns the name for the error message: the Docker CLI option, or else the field's name.
     String option();
 
-    /// What to do instead, as the rest of a sentence.
+    /// Returns the advice that completes the error message "OPTION is not supported: ".
     String instead();
 
-    /// Values that change nothing and are therefore accepted. The record has a component for them if `inspect`
-    /// shows them.
+    /// Returns the values that change nothing and are therefore accepted. The record has a component for the field
+    /// if `inspect` shows the value.
     String[] acceptedValues() default {};
 
-    /// For several of them on one record.
+    /// The container annotation that makes [Refused] repeatable.
     @Retention(RetentionPolicy.RUNTIME)
     @Target(ElementType.TYPE)
     @interface All {
+        /// Returns the repeated [Refused] annotations of a record.
         Refused[] value();
     }
 }

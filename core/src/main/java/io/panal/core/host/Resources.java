@@ -5,12 +5,13 @@ import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.Optional;
 
-/// The limits of a container that can be changed later. Zero and empty mean no change.
+/// The CPU, memory, PID and block IO limits of a container, which `docker update` can change after creation. Zero
+/// and empty values mean no change.
 ///
-/// @param cpuPeriod  in microseconds, like `cpuQuota`
-/// @param memorySwap memory and swap together; -1 for no limit
-/// @param pidsLimit  below one for no limit
-/// @param blkioWeight its share of the disks when others use them too, 10 to 1000
+/// @param cpuPeriod the CFS period in microseconds, the same unit as `cpuQuota`
+/// @param memorySwap the limit for memory and swap together, in bytes; -1 for no limit
+/// @param pidsLimit the maximum number of processes; below 1 for no limit
+/// @param blkioWeight the container's relative share of disk IO under contention, 10 to 1000
 @JsonInclude(Include.NON_DEFAULT)
 @Ignored(fields = "KernelMemory", because = Resources.NOT_IN_KERNEL, option = "--kernel-memory")
 @Ignored(fields = "KernelMemoryTCP", because = Resources.NOT_IN_KERNEL, option = "KernelMemoryTCP")
@@ -32,11 +33,14 @@ public record Resources(
         long memorySwap,
         Optional<Long> pidsLimit,
         int blkioWeight) {
+    /// Explains to the client why the kernel memory limits are ignored.
     static final String NOT_IN_KERNEL = "current kernels have no such limit";
+    /// Explains to the client why an option for Windows containers is ignored or rejected.
     static final String WINDOWS_ONLY = "only Windows containers use it";
+    /// The remedy in the error message for a rejected realtime CPU option.
     static final String OMIT_OPTION = "run the container without it";
 
-    /// The same processor limit as a quota.
+    /// Returns a copy with the CPU limit expressed as a CFS quota, in microseconds.
     Resources withCpuQuota(long quota) {
         return new Resources(
                 cpuShares,
@@ -52,7 +56,7 @@ public record Resources(
                 blkioWeight);
     }
 
-    /// The same resources without a share of the disks.
+    /// Returns a copy without a block IO weight (`--blkio-weight`).
     public Resources withoutBlkioWeight() {
         return new Resources(
                 cpuShares,

@@ -4,11 +4,12 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import java.util.Optional;
 
-/// `POST /exec/X/start`.
+/// The body of `POST /exec/X/start`, which starts a previously created exec command.
 ///
-/// @param tty         how the client reads the output; the command's terminal was decided at its creation
-/// @param detachKeys  empty to keep those from its creation
-/// @param consoleSize rows and columns
+/// @param tty whether the client reads the output as a raw terminal stream; whether the command has a terminal was
+///     decided at creation
+/// @param detachKeys the key sequence that detaches the client; empty to keep the sequence from the creation
+/// @param consoleSize the terminal's rows and columns
 @GoName("container.ExecStartOptions")
 public record StartExecution(
         boolean detach, @JsonProperty("Tty") boolean tty, Optional<String> detachKeys, List<Integer> consoleSize) {}

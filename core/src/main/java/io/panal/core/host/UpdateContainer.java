@@ -3,7 +3,8 @@ package io.panal.core.host;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.util.Optional;
 
-/// `POST /containers/X/update`.
+/// The body of `POST /containers/X/update`, which changes the resource limits and restart policy of an existing
+/// container.
 @GoName("container.UpdateConfig")
 @Ignored(fields = "CgroupParent", because = UpdateContainer.FIXED_AT_CREATION, option = "--cgroup-parent")
 @Ignored(fields = "Devices", because = UpdateContainer.FIXED_AT_CREATION, option = "--device")
@@ -18,5 +19,6 @@ import java.util.Optional;
 @Ignored(fields = "BlkioDeviceReadIOps", because = UpdateContainer.FIXED_AT_CREATION, option = "--device-read-iops")
 @Ignored(fields = "BlkioDeviceWriteIOps", because = UpdateContainer.FIXED_AT_CREATION, option = "--device-write-iops")
 public record UpdateContainer(@JsonUnwrapped Resources resources, Optional<RestartPolicy> restartPolicy) {
+    /// Explains to the client why an update ignores an option.
     static final String FIXED_AT_CREATION = "it cannot be changed after the container was created";
 }

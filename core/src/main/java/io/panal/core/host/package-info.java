@@ -1,10 +1,10 @@
-/// Requests to one host, for its containers, commands in them, volumes and networks, in the Docker Engine API's
-/// format. Start at [CreateContainer].
+/// Models the Docker Engine API requests for a single host: containers, execs, volumes and networks. Start at
+/// [CreateContainer].
 ///
-/// A field is honoured if a record has a component for it. All others are named in annotations on the record, with
-/// the reason.
+/// A field is supported if the record has a matching component. Annotations on the record list all other fields,
+/// with the reason.
 ///
-/// **Invariant:** only records; some code reads every component.
+/// **Invariant:** this package has only records, and every component is read by some code.
 @NullMarked
 package io.panal.core.host;
 

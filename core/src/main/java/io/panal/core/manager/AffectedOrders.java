@@ -39,10 +39,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Finds out which nodes' orders a committed batch may change.
+/// Determines which parts of the nodes' orders (desired state) a committed batch may change, so that the
+/// dispatcher recomputes only these parts.
 final class AffectedOrders {
     private AffectedOrders() {}
 
+    /// Returns the nodes, tasks, networks and volumes whose orders must be recomputed after a committed batch.
     static Dispatcher.Invalidation collect(Batch batch, View before, View after) {
         Collector collector = new Collector();
         List<Volume> createdOrDeleted = new ArrayList<>();
@@ -83,6 +85,7 @@ final class AffectedOrders {
         return new Dispatcher.Invalidation(collector.nodes, collector.networks, collector.volumes, collector.affectsAllNodes);
     }
 
+    /// Returns true if the service's host requirements, which nodes must check, differ between the two views.
     private static boolean changesHostChecks(Service service, View before, View after) {
         return !before.services()
                 .find(service.id())
@@ -90,6 +93,7 @@ final class AffectedOrders {
                 .equals(HostRequirements.of(service, after));
     }
 
+    /// Marks the orders that depended on the previous version of an updated object. Does nothing for a new object.
     private static void collectPreviousVersion(Stored<?> object, View before, Collector collector) {
         before.find(Kind.of(object).name(), object.id().value()).ifPresent(previous -> {
             collector.add(previous, before);
@@ -97,6 +101,7 @@ final class AffectedOrders {
         });
     }
 
+    /// Accumulates the nodes, tasks, networks and volumes that the changes of one batch affect.
     private static final class Collector {
         private final Map<Id<Node>, List<Id<Task>>> nodes = new LinkedHashMap<>();
         private final Map<Id<Network>, NetworkChanges> networks = new LinkedHashMap<>();
@@ -105,6 +110,7 @@ final class AffectedOrders {
         private boolean affectsAllNodes;
         private boolean affectsAllRoutes;
 
+        /// Marks all parts of the orders that depend on a stored object.
         void add(Stored<?> object, View view) {
             switch (object) {
                 case Task task -> {
@@ -147,7 +153,7 @@ final class AffectedOrders {
                         markRoutes(service, view);
                     }
                     affectsAllRoutes |= Routes.affectsOtherRoutes(service.spec(), view);
-                    // A router of a higher priority may hide theirs.
+                    // A router with a higher priority may shadow the routes of other services.
                     RouteLink.COVERS
                             .namesOf(service.spec())
                             .map(key -> key.split("[/?]", 2)[0])
@@ -160,7 +166,7 @@ final class AffectedOrders {
                 }
                 case Network network -> markNetwork(network.id());
                 case Revision revision -> view.tasksFrom(revision.id()).forEach(task -> add(task, view));
-                // Its settings say whether Traefik's labels give routes.
+                // The cluster's settings determine whether Traefik labels define routes.
                 case Cluster _ -> {
                     affectsAllNodes = true;
                     affectsAllRoutes = true;
@@ -168,28 +174,32 @@ final class AffectedOrders {
                     Routes.authServicesOfFiles(view).forEach(auth -> markInIngress(auth, view));
                 }
                 case Certificate _, Issuer _ -> affectsAllNodes = true;
-                // A new secret of a stack may take the place of the one that a label has meant so far.
+                // A stack's new secret may replace the secret that a label has referred to so far.
                 case Secret _ ->
                     view.servicesClaimingRoutes().stream()
                             .filter(service -> service.spec().labels().containsKey(Label.HTTPS_USERS.key()))
                             .forEach(service -> markInIngress(service, view));
-                // Its content never changes, and it cannot be deleted while a service uses it.
+                // A config is immutable, and cannot be deleted while in use by a service.
                 case Config _ -> {}
                 case User _, UserAuthority _ -> {}
             }
         }
 
-        /// All nodes get the certificates of the hosts that have routes.
+        /// Marks a service with HTTPS routes, and the related auth services, as changed in the ingress
+        /// network. Also marks all nodes, because every node receives the certificates of routed hosts.
         private void markRoutes(Service service, View view) {
             affectsAllNodes = true;
             markInIngress(service, view);
             Routes.affectedAuthServices(service.spec(), view).forEach(auth -> markInIngress(auth, view));
         }
 
+        /// Marks the service as changed in the ingress network, if that network exists.
         private void markInIngress(Service service, View view) {
             view.ingress().ifPresent(ingress -> markNetwork(ingress.id()).services().add(service.id()));
         }
 
+        /// Marks the orders that a new or updated task affects. Marks only the task's network endpoints if the
+        /// task's own order is unchanged.
         void addTaskChange(Optional<Task> previous, Task next, View view) {
             if (previous.filter(previousTask -> hasSameOrder(previousTask, next, view)).isPresent()) {
                 markEndpoints(next);
@@ -199,8 +209,10 @@ final class AffectedOrders {
             }
         }
 
-        /// Most changes are a node's own reports of a task's progress. They change its order only if its
-        /// hooks depend on which task ran first.
+        /// Returns true if an update of a task leaves the order for the task's node unchanged.
+        ///
+        /// Most updates are a node's own progress reports. A report changes the order only if the task's hooks
+        /// depend on which task ran first.
         private static boolean hasSameOrder(Task previous, Task next, View view) {
             return previous.isAssigned()
                     && previous.desiredState() == next.desiredState()
@@ -210,12 +222,15 @@ final class AffectedOrders {
                     && view.revisionOf(next).extensions().isEmpty();
         }
 
+        /// Marks the task as changed in each attached network.
         private void markEndpoints(Task task) {
             task.networksAttachments()
                     .forEach(attachment -> markNetwork(attachment.network()).tasks().add(task.id()));
         }
 
-        /// All nodes must learn when a node's addresses change or it stops being a manager.
+        /// Marks the orders of other nodes that an update of a node affects; ignores other kinds of objects.
+        ///
+        /// All nodes must be informed when a node's addresses change, or when a node stops being a manager.
         void addNodeChange(Stored<?> previous, Stored<?> next, View view) {
             if (previous instanceof Node previousNode && next instanceof Node nextNode) {
                 if (!previousNode.status().addr().equals(nextNode.status().addr()) || previousNode.transferPort() != nextNode.transferPort()) {
@@ -229,11 +244,12 @@ final class AffectedOrders {
             }
         }
 
-        /// @return the node's tasks that are marked so far
+        /// Marks a node as affected, and returns the mutable list of the node's affected tasks.
         private List<Id<Task>> markNode(Id<Node> node) {
             return nodes.computeIfAbsent(node, _ -> new ArrayList<>());
         }
 
+        /// Marks a network as affected, and returns the mutable record of the network's changes.
         private NetworkChanges markNetwork(Id<Network> network) {
             return networks.computeIfAbsent(network, _ -> new NetworkChanges());
         }

@@ -12,28 +12,37 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Turns the decisions of a turn into entries for its batch, and into effects after the commit.
+/// Converts the leader's decisions of a turn into history entries for the turn's Raft batch, and into log effects
+/// after the commit.
 ///
-/// A decision that repeats a recent one continues that entry, and gets no effect, so a crash loop logs one line.
+/// A repeat of a recent decision extends the existing entry (a series) and produces no effect, so a crash loop
+/// logs one line.
 final class DecisionRecorder {
-    /// Replacements form a series while their gaps are shorter. A crash loop waits a minute at most.
+    /// Task replacements that are closer together than this gap share one history entry. The backoff of a crash
+    /// loop is a minute at most.
     private static final Duration REPLACEMENT_GAP = Duration.ofMinutes(10);
 
-    /// Changes of a node or an address form a series while their gaps are shorter: a worker can cause them.
+    /// State changes of a node or a moving address that are closer together than this gap share one history entry,
+    /// because a worker can cause such changes.
     private static final Duration FLAPPING_GAP = Duration.ofSeconds(10);
 
-    /// A series ends after this time, so that each day's log names a lasting fault.
+    /// Limits how long repeats of a decision share one history entry, so that each day's log mentions a persistent
+    /// fault.
     private static final Duration SERIES_LENGTH_MAX = Duration.ofDays(1);
 
-    /// Limits new postponements. They change no object, so the limit of a batch's changes does not bound them.
+    /// Limits the rate of new history entries for postponed failovers. A postponement changes no object, so the
+    /// batch size limit does not apply.
     private static final int POSTPONEMENTS_PER_MINUTE = 100;
 
+    /// A new decision and the corresponding history entry, in a batch that is not yet committed.
     private record Proposal(Decision decision, DecisionEntry entry) {}
 
-    /// Has the decisions of the last turn that begin a series, until the fate of its batch is known.
+    /// The last turn's decisions that begin a new history entry, kept until the outcome of the turn's batch is
+    /// known.
     private final List<Proposal> proposals = new ArrayList<>();
 
-    /// Returns the entries for the batch of a turn whose steps have all run.
+    /// Returns the decision history entries to add to the turn's batch, and remembers the new decisions for
+    /// logging. Must be called after all steps of the turn.
     List<DecisionEntry> record(Turn turn) {
         proposals.clear();
         List<Decision> decisions = new ArrayList<>(StateTransitions.find(turn));
@@ -56,19 +65,21 @@ final class DecisionRecorder {
         return entries;
     }
 
-    /// Forgets the decisions of a batch that has turned out to be lost.
+    /// Drops the pending decisions that are missing from the committed history, because the batch was lost.
     void retainRecorded(DecisionHistory history) {
         proposals.removeIf(proposal -> history.findLatest(proposal.entry().summary())
                 .filter(stored -> stored.firstAt().equals(proposal.entry().firstAt()))
                 .isEmpty());
     }
 
-    /// Adds an effect for each new decision of the committed batch.
+    /// Adds a log effect for each new decision of the committed batch.
     void onCommitted(List<ManagerEffect> effects) {
         proposals.forEach(proposal -> effects.add(new ManagerEffect.Decided(proposal.decision())));
         proposals.clear();
     }
 
+    /// Returns the recent history entry that the decision repeats and should extend; empty if the decision needs a
+    /// new entry.
     private static Optional<DecisionEntry> findOpenSeries(
             Decision decision, DecisionEntry next, DecisionHistory history) {
         Duration gap = switch (decision) {
@@ -83,19 +94,21 @@ final class DecisionRecorder {
                         && !isOfEarlierOutage(series, history));
     }
 
-    /// Returns true if the node that an entry names has gone down or come back since.
+    /// Returns true if the node named in a history entry has gone down or recovered since that entry.
     private static boolean isOfEarlierOutage(DecisionEntry series, DecisionHistory history) {
         return Optional.ofNullable(series.summary().details().get("node"))
                 .filter(node -> history.hasLater(Category.NODE, Subject.ofNode(node), series.summary()))
                 .isPresent();
     }
 
+    /// Returns true if the rate limit allows another history entry for a postponed failover.
     private static boolean admitsPostponement(DecisionHistory history, Instant now) {
         return history.count(Category.POSTPONEMENT, entry -> isWithin(Duration.ofMinutes(1), entry.lastAt(), now))
                 < POSTPONEMENTS_PER_MINUTE;
     }
 
-    /// Compares the distance of two times in either direction, because the clock may have been set back.
+    /// Returns true if two instants are less than `limit` apart. The order is irrelevant, because the clock may
+    /// have been set back.
     private static boolean isWithin(Duration limit, Instant one, Instant other) {
         return Duration.between(one, other).abs().compareTo(limit) < 0;
     }

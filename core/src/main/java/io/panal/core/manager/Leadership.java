@@ -40,18 +40,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// One term as leader: the latest state, the waiting requests, and the proposed batch.
+/// Runs the turns of one Raft term as leader, and holds the latest cluster state, the queued requests and the
+/// proposed batch.
 ///
-/// If it is unknown whether a batch was committed, the leader makes no decisions until it has committed an empty
-/// batch. The state after the empty batch shows what happened to the first one.
+/// If the outcome of a batch is unknown, the leader makes no decisions until an empty batch is committed. The
+/// state after the empty batch shows whether the first batch was committed.
 final class Leadership {
+    /// A response that is withheld until the batch with the request's changes is committed.
     private record PendingResponse(Asked event, Response response) {
         long requestId() {
             return event.request();
         }
     }
 
-    /// @param changes the proposed batch; `view` is still the state before it
+    /// A batch that is proposed but not yet committed, with the responses that wait for the commit.
+    ///
+    /// @param changes the proposed changes, which `view` does not contain yet
     private record InFlightBatch(long number, Batch changes, List<PendingResponse> responses) {}
 
     private final long term;
@@ -63,13 +67,16 @@ final class Leadership {
     private final SteadyTime time;
     private final Dispatcher dispatcher;
     private final Quarantine quarantine;
+    /// The quarantined services with their failure reasons, as last published in a [ManagerEffect.SetAside].
     private Map<Id<Service>, String> quarantined = Map.of();
     private final RequestQueue requests = new RequestQueue();
     private final CpuClock cpuClock;
     private final Id<Node> self;
     private final MemberReconciler members;
     private View view;
+    /// The proposed batch that awaits the commit, if any.
     private Optional<InFlightBatch> inFlight = Optional.empty();
+    /// The time at which to propose an empty batch. Present only while the outcome of an earlier batch is unknown.
     private Optional<Instant> barrierAt = Optional.empty();
     private final ServiceSweep sweep;
     private final VolumeSteps volumes = new VolumeSteps();
@@ -78,19 +85,25 @@ final class Leadership {
     private final RouteTraffic traffic = new RouteTraffic();
     private final ErrorGate errorGate = new ErrorGate();
     private final DecisionRecorder recorder = new DecisionRecorder();
+    /// The dispatcher's next deadline, at which a turn must run; the epoch forces a turn at once.
     private Instant overdueAt = Instant.EPOCH;
+    /// Is true if the last turn left work for the next turn.
     private boolean hasPostponedWork;
-    /// Whether the effects of the present event have a response to an administrator or a node.
+    /// Is true if the effects of the current event include a response to an administrator or a node, which a long
+    /// turn would delay.
     private boolean hasUnsentResponse;
-    /// Whether the last turn took so long that the orders wait for the next event, though never for two.
+    /// Is true if the last turn took so long that sending the orders was postponed to the next event. Orders are
+    /// never postponed twice in a row.
     private boolean hasPostponedOrders;
 
+    /// The current limit of changes per batch. Shrinks after a failed proposal, and doubles after a commit, up to
+    /// the configured limit.
     private int batchChanges;
     private long batchCount;
 
-    /// What lasts from term to term.
+    /// The manager's state that survives from one term as leader to the next.
     ///
-    /// @param batches how many batches this node has proposed so far, so that no number is used twice
+    /// @param batches the number of batches that this node has proposed so far, so that no batch number is reused
     record InheritedState(long batches, MemberReconciler members, Liveness liveness) {}
 
     Leadership(Led election, Limits limits, CpuClock cpuClock, Instant now, InheritedState inherited) {
@@ -112,8 +125,8 @@ final class Leadership {
         this.quarantine = dispatcher.quarantine();
     }
 
-    /// Time stamps in the state never go back. If a former leader's clock was ahead of this one, the new term's
-    /// time starts at the latest time stamp.
+    /// Creates the term's clock so that timestamps in the cluster state never decrease. If a previous leader's
+    /// clock was ahead of the local clock, the term starts at the latest stored timestamp.
     private static SteadyTime startTermClock(View view, Instant now) {
         Instant latest = now;
         for (Kind<?> kind : Kind.ALL) {
@@ -125,13 +138,13 @@ final class Leadership {
         return new SteadyTime(latest, Duration.between(now, latest));
     }
 
-    /// The term's time when the clock shows `clock`.
+    /// Converts a reading of the host's clock to the term's time, which never runs backwards.
     Instant toTermTime(Instant clock) {
         return time.at(clock);
     }
 
-    /// Moves the leader's own deadlines with the clock, and examines all services again, because their deadlines
-    /// are in the state.
+    /// Shifts the leader's in-memory deadlines after the host's clock was set. Also reconciles all services again,
+    /// because the services' deadlines are in the cluster state.
     void onClockJumped(Duration offset) {
         Duration leap = time.onClockJump(offset);
         dispatcher.onClockJumped(leap, time.jumps());
@@ -141,7 +154,8 @@ final class Leadership {
         overdueAt = Instant.EPOCH;
     }
 
-    /// Examines everything again, because what earlier turns have seen may not hold.
+    /// Schedules a full reconciliation of members, services and volumes, because the observations of earlier turns
+    /// may be stale.
     private void restartReconciliation() {
         members.reset();
         sweep.restart();
@@ -153,10 +167,12 @@ final class Leadership {
         return dispatcher;
     }
 
+    /// Returns the number of batches that this node has proposed, including earlier terms.
     long batchCount() {
         return batchCount;
     }
 
+    /// Queues a command for a turn, or responds with "unavailable" if the sender has too many queued commands.
     void onRequest(Asked event, Instant now, List<ManagerEffect> effects) {
         int ahead = requests.countAhead(event);
         if (ahead >= limits.waitingRequests()) {
@@ -168,7 +184,7 @@ final class Leadership {
         requests.add(event, toTermTime(now));
     }
 
-    /// Returns nothing for a batch of an earlier term.
+    /// Removes and returns the in-flight batch with this number. Returns empty for a batch of an earlier term.
     private Optional<InFlightBatch> takeInFlight(long batch) {
         Optional<InFlightBatch> done = inFlight.filter(proposed -> proposed.number() == batch);
         if (done.isPresent()) {
@@ -177,6 +193,8 @@ final class Leadership {
         return done;
     }
 
+    /// Adopts the cluster state after a committed batch, marks the affected orders, and responds to the batch's
+    /// requests.
     void onCommitted(Committed event, List<ManagerEffect> effects) {
         Optional<InFlightBatch> done = takeInFlight(event.batch());
         if (done.isEmpty()) {
@@ -194,7 +212,7 @@ final class Leadership {
             invalidateOrders(done.get().changes(), event.view());
         }
         for (Id<Service> service : quarantined.keySet()) {
-            // Only a spec that has changed gets another chance at once.
+            // A quarantined service is retried at once only if the spec has changed.
             if (view.services().find(service).isPresent()
                     && !view.services()
                             .find(service)
@@ -212,6 +230,8 @@ final class Leadership {
                 .anyMatch(waiting -> !(waiting.event().command() instanceof Command.OfUser));
     }
 
+    /// Marks the orders that a committed batch affects. After an exception, records the fault and invalidates all
+    /// orders.
     private void invalidateOrders(Batch changes, View next) {
         try {
             dispatcher.invalidateOrders(AffectedOrders.collect(changes, view, next), next);
@@ -221,14 +241,18 @@ final class Leadership {
         }
     }
 
+    /// Records that a node's kernel matches the orders of this generation.
     void onNetworkApplied(Id<Node> node, String session, long generation, Instant now) {
         dispatcher.onNetworkApplied(node, session, generation, view, toTermTime(now));
     }
 
+    /// Records that a node's daemon is stopping while the node's containers keep running.
     void onNodePaused(Id<Node> node, String session, Instant now) {
         dispatcher.onNodePaused(node, session, view, toTermTime(now));
     }
 
+    /// Passes a node's load report to the autoscaler, the route statistics and the error gate. Ignores a stale
+    /// session.
     void onLoadReported(ManagerEvent.LoadReported event, Instant now) {
         if (dispatcher.isCurrent(event.node(), event.session())) {
             scaler.onLoadReported(event.node(), event.report(), view, toTermTime(now));
@@ -239,17 +263,22 @@ final class Leadership {
         }
     }
 
+    /// Queues a node's request for the leases of fenced tasks. Ignores a stale session.
     void onLeasesRequested(ManagerEvent.LeasesRequested event) {
         if (dispatcher.isCurrent(event.node(), event.session())) {
             dispatcher.leases().onRequest(event, view);
         }
     }
 
+    /// Passes the time since each node's kernel last responded to the dispatcher's failure detection.
     void onKernelsResponded(Map<Id<Node>, Duration> sinceLastResponse) {
         dispatcher.onKernelsResponded(sinceLastResponse, view);
     }
 
-    /// @param errorResponse the answer to requests that may or may not have been carried out
+    /// Handles a batch whose outcome is unknown: fails the batch's requests, halves the batch size, and schedules
+    /// an empty batch to learn the outcome.
+    ///
+    /// @param errorResponse the response to the requests, which may or may not have been applied
     void onAbandoned(long batch, Response errorResponse, Instant now, List<ManagerEffect> effects) {
         takeInFlight(batch).ifPresent(lost -> {
             lost.responses().forEach(waiting -> effects.add(new ManagerEffect.Reply(waiting.requestId(), errorResponse)));
@@ -260,8 +289,8 @@ final class Leadership {
         });
     }
 
-    /// The log has refused the batch because it is too large. Tries its requests again in smaller batches, until a
-    /// batch contains only the request that is too large.
+    /// Handles a batch that the Raft log has rejected as too large. Retries the requests in smaller batches until
+    /// the oversized request is alone in a batch, and then fails that request.
     void onTooLarge(long batch, Instant now, List<ManagerEffect> effects) {
         if (batchChanges == 1) {
             if (inFlight.filter(proposed ->
@@ -281,6 +310,7 @@ final class Leadership {
         });
     }
 
+    /// Sends the pending responses, and sets the current state version in each successful response.
     private void reply(List<PendingResponse> responses, List<ManagerEffect> effects) {
         for (PendingResponse waiting : responses) {
             Response response = switch (waiting.response()) {
@@ -292,14 +322,14 @@ final class Leadership {
         }
     }
 
-    /// Answers all waiting requests, because this node no longer leads.
+    /// Fails all queued and in-flight requests, because this node is no longer the leader.
     void end(Response errorResponse, List<ManagerEffect> effects) {
         inFlight.ifPresent(batch ->
                 batch.responses().forEach(waiting -> effects.add(new ManagerEffect.Reply(waiting.requestId(), errorResponse))));
         requests.stream().forEach(event -> effects.add(new ManagerEffect.Reply(event.request(), errorResponse)));
     }
 
-    /// Runs a turn if there is something to do and no batch is waiting for its commit. Then sends the nodes their
+    /// Runs a turn (one reconciliation pass) if work is due and no batch is in flight. Then sends the nodes their
     /// orders.
     void advance(Instant clock, List<ManagerEffect> effects) {
         Instant now = toTermTime(clock);
@@ -355,6 +385,8 @@ final class Leadership {
         }
     }
 
+    /// Applies the queued commands and all reconciliation steps to a draft of the state, and proposes the changes
+    /// as one batch.
     private void runTurn(Instant now, List<ManagerEffect> effects) {
         Turn turn = new Turn(
                 view,
@@ -393,7 +425,9 @@ final class Leadership {
         }
     }
 
-    /// @param responses receives the requests that wait for the commit
+    /// Applies the queued commands that are due to the turn's draft, and responds to rejected commands at once.
+    ///
+    /// @param responses the list that receives the responses that must wait for the commit
     private void admit(Turn turn, List<PendingResponse> responses, List<ManagerEffect> effects) {
         requests.admit(turn, event -> {
             turn.setSuspect(new Turn.Suspect.OfRequest(event.request()));
@@ -409,9 +443,10 @@ final class Leadership {
         turn.clearSuspect();
     }
 
-    /// Throws a failed turn's draft away, removes its cause, and has the next turn do the rest again.
+    /// Recovers from an exception in a turn: discards the draft, isolates the responsible service, node or
+    /// request, and requeues the remaining work.
     ///
-    /// @return false if nothing can be blamed, so that every turn would fail
+    /// @return false if no cause can be isolated, so that every turn would fail
     private boolean recover(Turn turn, List<PendingResponse> responses, Throwable failure, List<ManagerEffect> effects) {
         if (turn.suspect().isEmpty() && !responses.isEmpty()) {
             responses.forEach(waiting -> refuse(waiting.requestId(), failure, effects));
@@ -433,6 +468,7 @@ final class Leadership {
         return true;
     }
 
+    /// Records an exception that a request has caused, and responds to the request with an error.
     private void refuse(long request, Throwable failure, List<ManagerEffect> effects) {
         quarantine.recordFault("request=" + request, failure);
         String reason = "the leader has failed on this request, and has changed nothing: its log says why";
@@ -445,6 +481,7 @@ final class Leadership {
         effects.add(new ManagerEffect.Propose(term, batchCount, batch));
     }
 
+    /// Returns the host clock time at which the leader next has work without a new event.
     Optional<Instant> wakeAt() {
         List<Instant> times = new ArrayList<>();
         dispatcher.ordersAt().ifPresent(times::add);

@@ -30,14 +30,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The cluster's manager: receives requests and messages from nodes, and makes decisions in turns while it leads.
+/// The actor that manages the cluster: receives requests and messages from nodes, and makes decisions in turns
+/// while this node is the leader.
 ///
-/// While another node leads, it answers every request as unavailable.
+/// On a follower, the response to every request is "unavailable".
 public final class Manager implements Actor<ManagerEvent, ManagerEffect> {
     private final Limits limits;
     private final Liveness liveness;
     private Optional<Leadership> leadership = Optional.empty();
     private final MemberReconciler members = new MemberReconciler();
+    /// The number of batches proposed in earlier terms, so that no batch number is reused.
     private long batchCount;
     private CpuClock cpuClock = CpuClock.STOPPED;
 
@@ -45,16 +47,21 @@ public final class Manager implements Actor<ManagerEvent, ManagerEffect> {
         this(Limits.DEFAULT);
     }
 
+    /// Creates a manager without a shared [Liveness], so that heartbeats arrive only as events.
     public Manager(Limits limits) {
         this(limits, Liveness.none());
     }
 
+    /// Creates a manager that starts as a follower.
+    ///
+    /// @param liveness the source of node liveness for the dispatcher of each term
     public Manager(Limits limits, Liveness liveness) {
         this.liveness = liveness;
         this.limits = limits;
     }
 
-    /// Makes the terms from now on limit the CPU time of deployers' work, and returns this manager.
+    /// Sets the clock with which future terms limit the CPU time spent on deployers (non-admin users), and returns
+    /// this manager.
     public Manager useCpuClock(CpuClock clock) {
         cpuClock = clock;
         return this;
@@ -112,8 +119,10 @@ public final class Manager implements Actor<ManagerEvent, ManagerEffect> {
         }
     }
 
-    /// A node that connected during a change of leader would wait for orders that never come. Ending its session
-    /// makes it look for the leader again.
+    /// Records a node's heartbeat, or ends the session if the session is unknown.
+    ///
+    /// A node that connected during a leader change would wait forever for orders. Ending the session makes the
+    /// node look for the leader again.
     private void onHeartbeat(Id<Node> node, String session, Instant now, List<ManagerEffect> effects) {
         boolean isKnown = leadership
                 .filter(term -> term.dispatcher().onHeartbeat(node, session, term.toTermTime(now)))
@@ -131,6 +140,7 @@ public final class Manager implements Actor<ManagerEvent, ManagerEffect> {
         leadership = Optional.empty();
     }
 
+    /// Queues a command if this node is the leader, and otherwise responds that there is no leader.
     private void onRequest(Asked event, Instant now, List<ManagerEffect> effects) {
         leadership.ifPresentOrElse(
                 term -> term.onRequest(event, now, effects),

@@ -15,49 +15,61 @@ import io.panal.core.traffic.RouteTraffic;
 import java.util.List;
 import java.util.Map;
 
-/// Work that a manager asks its node to do.
+/// An action that the [Manager], which does no IO, returns for the daemon to perform.
 public sealed interface ManagerEffect {
-    /// Append the batch to the log, if the term is still the same. Answered by `Committed`, `Abandoned` or
-    /// `TooLarge` with the batch's number. There is only one such effect at a time.
+    /// Appends the batch to the Raft log if the term is unchanged. The result is a `Committed`, `Abandoned` or
+    /// `TooLarge` event with the batch's number. Only one proposal is in flight at a time.
     record Propose(long term, long batch, Batch changes) implements ManagerEffect {}
 
+    /// Sends the response to a command.
+    ///
+    /// @param request the request ID from [ManagerEvent.Asked]
     record Reply(long request, Response response) implements ManagerEffect {}
 
-    /// Send a node all its orders.
+    /// Sends a node the complete orders (desired state) over the node's session.
     record Assign(Id<Node> node, String session, Assignments assignments) implements ManagerEffect {}
 
-    /// Send a node the leases of its fenced tasks.
+    /// Sends a node the leases that allow the node's fenced tasks to keep running.
     record Grant(String session, LeaseGrant leases) implements ManagerEffect {}
 
-    /// End the session of a node that is unknown, removed or silent.
+    /// Ends the session of a node that is unknown, removed or unresponsive.
     record EndSession(Id<Node> node, String session, String reason) implements ManagerEffect {}
 
-    /// Work on the log's members, one at a time. A `MembersSeen` and then a `ChangeEnded` answer each change.
+    /// An operation on the Raft membership; only one runs at a time. Each membership change results in a
+    /// `MembersSeen` event and then a `ChangeEnded` event.
     sealed interface OfMembers extends ManagerEffect {}
 
-    /// Write an empty entry, and wait a few seconds until a majority of these has it. Answered by `RollCalled`.
+    /// Checks which Raft members are alive: appends an empty entry, and waits a few seconds until a majority of
+    /// `members` has the entry. The result is a `RollCalled` event.
     record CallRoll(List<Id<Node>> members) implements OfMembers {}
 
-    /// @param address host:port
+    /// Adds a voting member to the Raft group.
+    ///
+    /// @param member the ID of the new member's Raft log
+    /// @param address the member's address as `host:port`
+    /// @param newestKey the number of the newest data key that the member has
     record AddMember(String member, String address, int newestKey) implements OfMembers {}
 
+    /// Removes a node from the Raft group.
     record RemoveMember(Id<Node> node) implements OfMembers {}
 
-    /// Make another member the leader.
+    /// Transfers the Raft leadership to another member.
     record HandOver(Id<Node> to) implements OfMembers {}
 
-    /// Keep these for clients who ask, in place of the former ones.
+    /// Publishes the load histories of autoscaled services for clients to query, replacing the previous histories.
     record Measured(Map<Id<Service>, LoadHistory> services) implements ManagerEffect {}
 
-    /// Keep these for clients and for the list of problems, in place of the previous ones.
+    /// Publishes the request statistics of the routes for clients and for the list of problems, replacing the
+    /// previous statistics.
     record Counted(Map<RouteTraffic.Key, RouteHistory> routes) implements ManagerEffect {}
 
-    /// Log a decision whose batch is committed.
+    /// Logs a decision of the leader, after the batch with the decision is committed.
     record Decided(Decision decision) implements ManagerEffect {}
 
-    /// Log an exception after which the leader goes on.
+    /// Logs an exception from which the leader has recovered.
     record Survived(Quarantine.Fault fault) implements ManagerEffect {}
 
-    /// List these services as problems, each with its exception, in place of the previous ones.
+    /// Publishes the quarantined services as problems, each with the causing exception, replacing the previous
+    /// list.
     record SetAside(Map<Id<Service>, String> services) implements ManagerEffect {}
 }

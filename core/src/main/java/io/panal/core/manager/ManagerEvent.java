@@ -18,44 +18,54 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// An event for a manager.
+/// An input to the [Manager] actor: a client's command, a node's message, a result from Raft, or a clock event.
 public sealed interface ManagerEvent {
-    /// This node has become the leader. The view contains everything that was committed before.
+    /// Signals that this node has become the Raft leader.
     ///
-    /// @param chance random values for the whole term
+    /// @param view the cluster state, including everything committed in earlier terms
+    /// @param chance the random seeds for the whole term
     /// @param idleTime a lower bound for the time since an earlier leader proposed a batch that was committed
     record Led(long term, View view, Id<Node> self, RandomSeeds chance, Duration idleTime) implements ManagerEvent {
+        /// Creates the event with an idle time of zero: the previous leader may have been active until now.
         public Led(long term, View view, Id<Node> self, RandomSeeds chance) {
             this(term, view, self, chance, Duration.ZERO);
         }
     }
 
-    /// @param names seed for the ids of tasks
-    /// @param secrets seed for keys: at least 256 unpredictable bits, in any encoding
+    /// The random seeds for one term as leader, because `core` has no source of randomness.
+    ///
+    /// @param names the seed for task IDs
+    /// @param secrets the seed for keys: at least 256 unpredictable bits, in any encoding
     record RandomSeeds(long names, String secrets) {}
 
-    /// This node no longer leads. The manager answers waiting requests as unavailable, and drops everything that
-    /// is not in the state.
+    /// Signals that this node is no longer the leader. The manager fails the waiting requests as unavailable, and
+    /// drops everything outside the replicated state.
     record Deposed() implements ManagerEvent {}
 
-    /// @param request identifies the request in the reply
+    /// A request to execute a command on the cluster state.
+    ///
+    /// @param request the ID that correlates the request with the [ManagerEffect.Reply]
     record Asked(long request, Command command) implements ManagerEvent {}
 
-    /// The batch is committed; the view is the state after it.
+    /// Signals that Raft has committed a proposed batch.
+    ///
+    /// @param view the cluster state after the batch
     record Committed(long batch, View view) implements ManagerEvent {}
 
-    /// The batch may or may not be committed, because this node may have lost the lead.
+    /// Signals that the outcome of a proposed batch is unknown, because this node may have lost the leadership.
     record Abandoned(long batch, String reason) implements ManagerEvent {}
 
-    /// The batch is not committed, because it is larger than the log allows.
+    /// Signals that a proposed batch was not committed, because the batch exceeds the Raft log's size limit.
     record TooLarge(long batch) implements ManagerEvent {}
 
-    /// What a node says is input, not an invariant: an exception over it ends only that node's session.
+    /// A message from a node's agent. The content is untrusted input, so an exception while handling the message
+    /// ends only that node's session.
     sealed interface FromNode extends ManagerEvent {
+        /// Returns the ID of the node that sent the message.
         Id<Node> node();
     }
 
-    /// A node's agent has connected. This ends the node's earlier session.
+    /// Signals that a node's agent has connected to the leader. The new session ends the node's previous session.
     record SessionOpened(
             Id<Node> node,
             String session,
@@ -63,66 +73,81 @@ public sealed interface ManagerEvent {
             String address,
             Optional<Membership.Report> report)
             implements FromNode {
+        /// Creates the event for a node that sends no membership report.
         public SessionOpened(Id<Node> node, String session, Node.Description description, String address) {
             this(node, session, description, address, Optional.empty());
         }
     }
 
+    /// A node's report of the local Raft membership state, such as which Raft log the node has.
     record MembershipReported(Id<Node> node, String session, Membership.Report report) implements FromNode {}
 
+    /// A heartbeat that shows that a node's agent is alive.
     record HeartbeatReceived(Id<Node> node, String session) implements FromNode {}
 
+    /// A node's status reports for the tasks on that node.
     record Reported(Id<Node> node, String session, List<Report> reports) implements FromNode {
         public Reported {
             reports = List.copyOf(reports);
         }
     }
 
+    /// A node's request to grant or renew the leases of the node's fenced tasks.
     record LeasesRequested(Id<Node> node, String session, LeaseRequest request) implements FromNode {}
 
+    /// A node's measurements of service load and route traffic.
     record LoadReported(Id<Node> node, String session, LoadReport report) implements FromNode {}
 
+    /// A node's status reports for the volumes on that node.
     record VolumesReported(Id<Node> node, String session, VolumeReports reports) implements FromNode {}
 
-    /// The node's kernel matches the orders of this generation.
+    /// Signals that a node has configured the kernel's networking to match the orders of this generation.
     record Connected(Id<Node> node, String session, long generation) implements FromNode {}
 
-    /// The node's daemon stops, but its containers continue.
+    /// Signals that a node's daemon is stopping, while the node's containers keep running.
     record Paused(Id<Node> node, String session) implements FromNode {}
 
-    /// The connection has ended. The node may connect again before it counts as down.
+    /// Signals that a node's connection has ended. The node may reconnect before being marked as down.
     record SessionClosed(Id<Node> node, String session) implements ManagerEvent {}
 
-    /// How long ago the kernels of other nodes' hosts last answered. Kernels answer even if the host is busy. This
-    /// event arrives a few times a second while one of them does not answer.
+    /// Reports how long ago the kernel of each other node last responded, for failure detection. A kernel responds
+    /// even on a busy host. The event arrives a few times a second while any kernel is unresponsive.
     ///
-    /// @param ago for all nodes that are connected to this one, or were connected when they became silent
+    /// @param ago the time since the last response, for each node that is connected to this node, or was connected
+    ///     on becoming unresponsive
     record KernelsAnswered(Map<Id<Node>, Duration> ago) implements ManagerEvent {
         public KernelsAnswered {
             ago = Collections.unmodifiableSortedMap(new TreeMap<>(ago));
         }
     }
 
-    /// News about the log's members.
+    /// An event about the membership of the Raft group.
     sealed interface OfMembers extends ManagerEvent {}
 
-    /// Comes before [Led], and after each change while this node leads.
+    /// Reports the current Raft members. Arrives before [Led], and after each change while this node is the
+    /// leader.
     record MembersSeen(Voters voters) implements OfMembers {}
 
-    /// A node runs a log, and asks for a vote.
+    /// Signals that a node has started a Raft log, and requests to become a voting member.
     ///
-    /// @param newestKey the number of the newest data key that it has
+    /// @param newestKey the number of the newest data key that the node has
     record MemberOffered(Id<Node> node, String member, int newestKey) implements OfMembers {}
 
+    /// The result of a [ManagerEffect.CallRoll], which checks which Raft members are alive.
+    ///
+    /// @param answered the members that responded in time
     record RollCalled(Set<Id<Node>> answered) implements OfMembers {}
 
+    /// Signals the end of a Raft membership change.
+    ///
+    /// @param isDone whether the change succeeded
     record ChangeEnded(boolean isDone) implements OfMembers {}
 
-    /// Somebody set the host's clock.
+    /// Signals that the host's wall clock was set.
     ///
-    /// @param by new minus old reading; negative if the clock was set back
+    /// @param by the new reading minus the old reading; negative if the clock was set back
     record ClockJumped(Duration by) implements ManagerEvent {}
 
-    /// The time returned by `wakeAt` has come.
+    /// Signals that the time returned by `wakeAt` has been reached.
     record Woken() implements ManagerEvent {}
 }

@@ -18,25 +18,28 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// The leader's half of membership. It writes each node's phase from its role and the log's members, and changes
-/// the members until both agree: one change at a time, again and again.
+/// Reconciles the Raft membership with the nodes' roles, on the leader. Derives each node's membership phase from
+/// the role and the Raft members, and makes one membership change at a time until roles and members agree.
 ///
-/// It outlives a term, because a change that it has begun may do so too.
+/// The reconciler outlives a term, because a started change may also outlive the term.
 final class MemberReconciler {
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
-    /// A joining node repeats its offer, so an older one comes from a node that has gone.
+    /// The time after which a node's offer to join the Raft group expires. A joining node repeats the offer, so an
+    /// older offer is from a node that has disappeared.
     private static final Duration OFFER_TTL = Duration.ofSeconds(5);
 
+    /// A node's offer to join the Raft group, with the time of arrival.
     private record Offer(ManagerEvent.MemberOffered event, Instant receivedAt) {}
 
-    /// In the order of their arrival, so that a node that cannot join keeps no other out.
+    /// The pending offers to join the Raft group, in order of arrival, so that a node that cannot join blocks no
+    /// other node.
     private final Map<Id<Node>, Offer> offers = new LinkedHashMap<>();
 
     private Voters voters = Voters.UNKNOWN;
     private Optional<ManagerEffect.OfMembers> runningOperation = Optional.empty();
 
-    /// Who has answered the roll call that has just ended.
+    /// The members that responded to the liveness check (roll call) that has just ended; empty at all other times.
     private Optional<Set<Id<Node>>> rollCallResponders = Optional.empty();
 
     private Optional<Instant> pausedUntil = Optional.empty();
@@ -46,12 +49,13 @@ final class MemberReconciler {
         return voters;
     }
 
-    /// Whether [#record] has something to look at although the state is unchanged.
+    /// Returns true if [#record] has membership events to process, even though the cluster state is unchanged.
     boolean needsTurn() {
         return needsTurn;
     }
 
-    /// Forgets what depends on the term or on its clock.
+    /// Discards the offers, the roll call result and the retry delay, which depend on the term or on the term's
+    /// clock.
     void reset() {
         offers.clear();
         rollCallResponders = Optional.empty();
@@ -75,12 +79,13 @@ final class MemberReconciler {
         needsTurn = true;
     }
 
-    /// Writes the records that differ from what is observed.
+    /// Updates each node whose stored membership differs from the observed Raft membership.
     void record(Turn turn) {
         needsTurn = false;
         computeNodeUpdates(turn.view()).forEach(turn::put);
     }
 
+    /// Returns corrected copies of the nodes whose stored membership differs from the observed membership.
     private List<Node> computeNodeUpdates(View view) {
         if (voters.members().isEmpty()) {
             return List.of();
@@ -94,6 +99,7 @@ final class MemberReconciler {
                 .toList();
     }
 
+    /// Derives a node's membership from the node's role and the current Raft members.
     private Membership observe(Node node) {
         Membership stored = node.membership();
         // During a change nobody gains or loses a vote for certain.
@@ -114,10 +120,10 @@ final class MemberReconciler {
                 phase, member, member.isPresent() && voters.answering().contains(node.id()), dismissed, stored.report());
     }
 
-    /// Begins the next change, if one is needed and safe.
+    /// Starts the next Raft membership operation, if an operation is needed and safe.
     ///
-    /// @param view the committed state
-    /// @param isLatest whether no batch is under way, which could dismiss the log that is added
+    /// @param view the committed cluster state
+    /// @param isLatest whether no batch is in flight; such a batch could dismiss the Raft log that is being added
     Optional<ManagerEffect.OfMembers> startNextChange(View view, boolean isLatest, Id<Node> self, Instant now) {
         Optional<Set<Id<Node>>> responders = rollCallResponders;
         rollCallResponders = Optional.empty();
@@ -141,7 +147,8 @@ final class MemberReconciler {
         return runningOperation;
     }
 
-    /// The next member to remove: silent ones first, the leader last.
+    /// Returns the next demoted or replaced member whose removal keeps a quorum: unresponsive members first, the
+    /// leader last.
     private Optional<Id<Node>> findMemberToRemove(View view, Id<Node> self) {
         return voters.members().keySet().stream()
                 .filter(node -> !isDesired(node, view) || isReplaced(node, view))
@@ -150,20 +157,23 @@ final class MemberReconciler {
                         .thenComparing(self::equals));
     }
 
+    /// Returns true if the node has the manager role, and therefore should be a Raft member.
     private static boolean isDesired(Id<Node> node, View view) {
         return view.nodes().find(node).filter(Node::isManager).isPresent();
     }
 
-    /// Whether a silent member's node has lost that log, and offers another.
+    /// Returns true if the node of an unresponsive member has lost that Raft log, and offers to join with a new
+    /// log.
     private boolean isReplaced(Id<Node> node, View view) {
         Offer offer = offers.get(node);
         return offer != null && !voters.answering().contains(node) && isAcceptable(offer.event(), view);
     }
 
-    /// A member may have failed since its last heartbeat, so the others must answer once more.
+    /// Returns the next step in removing a Raft member: first a roll call of the other members, because a member
+    /// may have failed since the last heartbeat, then the removal. Returns empty if no majority responded.
     ///
-    /// The leader hands over instead of removing itself. If it died halfway, it could have the longest log
-    /// without being a member, and nobody could be elected.
+    /// The leader transfers the leadership instead of removing itself. A leader that died halfway could have the
+    /// longest log without being a member, and no node could be elected.
     private Optional<ManagerEffect.OfMembers> planRemoval(
             Id<Node> node, Id<Node> self, Optional<Set<Id<Node>>> responders, View view) {
         List<Id<Node>> others = voters.nodesExcept(node);
@@ -181,6 +191,7 @@ final class MemberReconciler {
                 : Optional.of(new ManagerEffect.RemoveMember(node));
     }
 
+    /// Takes the oldest acceptable offer, and returns the effect that adds the offering node to the Raft group.
     private Optional<ManagerEffect.OfMembers> planAddition(View view) {
         Optional<ManagerEvent.MemberOffered> first = offers.values().stream()
                 .map(Offer::event)
@@ -193,6 +204,8 @@ final class MemberReconciler {
                 offer.newestKey()));
     }
 
+    /// Returns true if the offer is from a manager with an address, and the offered Raft log is not dismissed, is
+    /// not yet a member, and matches the node's report.
     private boolean isAcceptable(ManagerEvent.MemberOffered offer, View view) {
         Optional<LogId> log = Optional.of(new LogId(offer.member(), voters.generation()));
         return view.nodes()

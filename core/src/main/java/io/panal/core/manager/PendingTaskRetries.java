@@ -20,10 +20,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// Decides which tasks that have found no address or no node are tried again in a turn.
+/// Decides which pending tasks, which lack an IP address or a node, are retried in a turn.
 ///
-/// Trying all of them in each turn would make every request pay for them. All tasks of a revision have the same needs,
-/// so only the one with the highest id is checked. If a turn had no room to update all of them, that one is left over.
+/// Retrying all pending tasks in each turn would slow down every request. All tasks of a revision have the same
+/// requirements, so only the task with the highest ID is checked. That task is left over whenever a turn had no
+/// room to update all tasks.
 final class PendingTaskRetries {
     private final Turn turn;
     private final View view;
@@ -36,8 +37,10 @@ final class PendingTaskRetries {
         this.allocator = allocator;
     }
 
-    /// @param examined the services that this turn has examined; the sweep includes each one once a minute
-    /// @return the revisions whose tasks may now get an address or a node, or another reason for waiting
+    /// Returns the revisions whose pending tasks may now get an IP address or a node, or a different reason for
+    /// waiting.
+    ///
+    /// @param examined the services that this turn has reconciled; the sweep includes each service once a minute
     @SuppressWarnings("ReferenceEquality") // unchanged leases are the same object
     static Set<Id<Revision>> findDue(Turn turn, List<Id<Service>> examined, Allocator allocator) {
         View view = turn.view();
@@ -67,7 +70,7 @@ final class PendingTaskRetries {
         return retries.due;
     }
 
-    /// The object that a change stores or deletes.
+    /// Returns the object that a change stores or deletes.
     private static Optional<? extends Stored<?>> objectOf(Change change, View before) {
         return switch (change) {
             case Change.Put(Stored<?> put) -> Optional.of(put);
@@ -75,7 +78,7 @@ final class PendingTaskRetries {
         };
     }
 
-    /// The nodes on which a task has ended, should stop, or was deleted.
+    /// Returns the nodes on which a changed task has ended, should stop, or was deleted.
     private static List<Node> findNodesWithFreedCapacity(List<Stored<?>> changed, View after) {
         return changed.stream()
                 .flatMap(object -> object instanceof Task task ? Stream.of(task) : Stream.empty())
@@ -87,6 +90,8 @@ final class PendingTaskRetries {
                 .toList();
     }
 
+    /// Marks the revision for a retry if allocating addresses for a pending task would now have a different
+    /// result.
     private void checkAllocation(Id<Revision> revision) {
         if (view.lastUnaddressed(revision)
                 .filter(task -> turn.tryWorkOn(task.serviceId()) && allocator.wouldRetryDiffer(task))
@@ -95,6 +100,7 @@ final class PendingTaskRetries {
         }
     }
 
+    /// Marks the revision for a retry if scheduling a pending task would now have a different result.
     private void checkPlacement(Id<Revision> revision) {
         if (!due.contains(revision)
                 && view.lastUnplaced(revision)
@@ -104,6 +110,7 @@ final class PendingTaskRetries {
         }
     }
 
+    /// Marks for a retry each revision whose unscheduled tasks fit on any of these nodes.
     private void checkPlacementOn(Collection<Node> nodes) {
         if (!nodes.isEmpty()) {
             view.revisionsUnplaced()

@@ -37,14 +37,17 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// Runs the leader's steps on a state that is never committed, to see where the work of one node would go.
+/// Simulates the failure or drain of a node, to predict where the node's tasks and volumes would move. Runs the
+/// leader's real steps on a state that is never committed.
 ///
-/// It plays only the nodes' part: each task starts or stops as ordered, and each copy succeeds.
+/// Only the nodes are simulated: each task starts or stops as ordered, and each volume copy succeeds.
 public final class Projection {
-    /// A drain needs a few turns for each member of a cluster, and for each phase of a move.
+    /// Limits the turns of a simulated drain. A drain needs a few turns for each member of a clustered service,
+    /// and for each phase of a volume move.
     private static final int TURNS_MAX = 64;
 
-    /// No entry of the log limits these turns.
+    /// The default limits with a practically unbounded batch size, because a simulated turn need not fit in a Raft
+    /// log entry.
     private static final Limits LIMITS = Limits.DEFAULT.withBatchChanges(1 << 24);
 
     private final Node node;
@@ -82,7 +85,7 @@ public final class Projection {
         }
     }
 
-    /// The tasks that a node runs or starts.
+    /// Returns the tasks that a node is running or starting, except tasks of removed services.
     public static List<Task> tasksOn(Node node, View view) {
         return view.tasksOn(node.id()).stream()
                 .filter(task -> task.isLive()
@@ -91,24 +94,27 @@ public final class Projection {
                 .toList();
     }
 
-    /// Whether the volume of an assigned task was made by hand with a file system of its own. Only the leader is
-    /// told so, but it would have pinned any other.
+    /// Returns true if an assigned task's volume was created manually with a separate file system.
+    ///
+    /// Only the leader receives that fact. The method infers the fact from the missing pin, because the leader
+    /// would have pinned any other volume.
     public static boolean isShared(VolumeUse use, View view) {
         return use.isPinned() && view.volumeNamed(use.name()).isEmpty();
     }
 
-    /// The tasks of a task's slot and iteration.
+    /// Returns all tasks that have the same service, slot and job iteration as `task`.
     public static Stream<Task> tasksInSameSlot(Task task, View view) {
         return view.tasksIn(task.serviceId(), task.origin().slot(), task.isGlobal() ? task.slotName() : "").stream()
                 .filter(other -> other.origin().jobIteration() == task.origin().jobIteration());
     }
 
-    /// The state after a leader has called the node down, and its leases have ended.
+    /// Predicts the cluster state after the leader has marked the node as down, and the node's leases have
+    /// expired.
     public static View ofDeath(Node node, View view, Instant now) {
         return new Projection(node, view, now).simulateNodeFailure();
     }
 
-    /// The state when a drain of the node has come as far as it can.
+    /// Predicts the cluster state after a drain of the node has progressed as far as possible.
     public static View ofDrain(Node node, View view, Instant now) {
         return new Projection(node, view, now).simulateDrain();
     }
@@ -152,6 +158,8 @@ public final class Projection {
                 .filter(service -> service.spec().maxUnavailable().isPresent());
     }
 
+    /// Simulates nodes that follow their orders: tasks reach the desired state, and backups, replication rounds
+    /// and volume transfers end.
     private void simulateNodeReports(Turn turn) {
         for (Task task : tasks.stream().flatMap(first -> tasksInSameSlot(first, view)).toList()) {
             TaskState goal = task.isDesired() ? TaskState.RUNNING : TaskState.SHUTDOWN;
@@ -171,7 +179,7 @@ public final class Projection {
                         task.status().containerStatus().map(status::withContainer).orElse(status)));
             }
         }
-        // The pause of another member holds a drain back too.
+        // Another member that is paused also delays a drain.
         Set<Volume> volumes = new LinkedHashSet<>(view.volumesOn(node.id()));
         servicesWithDisruptionBudget()
                 .flatMap(service -> view.mounts().namesOf(service.id()))
@@ -194,7 +202,8 @@ public final class Projection {
         }
     }
 
-    /// Waits pass, but the time of day stands still, so that no schedule begins anything.
+    /// Applies simulated changes, and runs one turn of the leader. Timeouts elapse, but the time of day is frozen,
+    /// so that no schedule fires.
     private void runTurn(Consumer<Turn> simulatedChanges) {
         var turn = new Turn(view, new Moment(begin.plus(elapsed), ClockJumps.NONE, elapsed), names, LIMITS);
         turn.restrictToServices(services::contains);

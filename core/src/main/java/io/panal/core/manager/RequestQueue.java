@@ -21,33 +21,41 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// The commands that wait for a turn. Those of administrators and nodes come first, in the order of their arrival.
+/// Queues the commands that wait for a turn of the leader. Commands of administrators and nodes come first, in
+/// order of arrival.
 ///
-/// Each deployer has a token bucket of the leader's CPU time. Its commands wait while the bucket is empty, so costly
-/// commands slow down their sender. Other deployers wait only for the pause of the [SlicePacer].
+/// Each deployer (non-admin user) has a token bucket of the leader's CPU time. A deployer's commands wait while
+/// the bucket is empty, so expensive commands throttle the sender. Other deployers wait only for the pause of the
+/// [SlicePacer].
 final class RequestQueue {
-    /// The admissions of all busy deployers together get one part in so many of the leader's time. Most commands
-    /// cause some times more work in the steps and orders that follow.
+    /// Limits applying the commands of all busy deployers together to the leader's time divided by this number.
+    /// Most commands cause several times more work in the subsequent steps and orders.
     private static final int CPU_SHARE_DIVISOR = 20;
-    /// A deployer that has been idle starts with the credit of this period, enough for an ordinary deployment.
+    /// The capacity of a token bucket: an idle deployer starts with the credit earned in this period, enough for
+    /// an ordinary deployment.
     private static final Duration BURST = Duration.ofSeconds(8);
-    /// One command's cost delays the next command at most so long.
+    /// Limits how long the CPU cost of one command delays the same deployer's next command.
     private static final Duration DELAY_MAX = Duration.ofSeconds(4);
-    /// A deployer's command is refused after this wait, before its client gives up and cannot learn the outcome.
+    /// The time in the queue after which a deployer's command is rejected, before the client times out and cannot
+    /// learn the outcome.
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
+    /// The commands of administrators and nodes, which are never throttled.
     private final Deque<Asked> trusted = new ArrayDeque<>();
     private final Map<Id<User>, Bucket> buckets = new LinkedHashMap<>();
 
     private final SlicePacer pacer = new SlicePacer();
 
+    /// A deployer's command, with the time at which the command was queued.
     private record QueuedRequest(Asked request, Instant since) {}
 
+    /// One deployer's command queue and token bucket of CPU time.
     private static final class Bucket {
         private final Deque<QueuedRequest> waiting = new ArrayDeque<>();
-        /// The time from which the deployer has credit again.
+        /// The time from which the deployer has CPU credit again.
         private Instant creditAt = Instant.EPOCH;
 
+        /// Returns when the first queued command may run; [Instant#MAX] if the queue is empty.
         Instant dueAt() {
             return waiting.isEmpty()
                     ? Instant.MAX
@@ -65,7 +73,8 @@ final class RequestQueue {
                 .ifPresentOrElse(bucket -> bucket.waiting.add(new QueuedRequest(request, now)), () -> trusted.add(request));
     }
 
-    /// Puts a command back at the head of its sender's queue, because its turn was discarded.
+    /// Requeues a command at the head of the sender's queue, because the turn that applied the command was
+    /// discarded.
     void putBack(Asked request, Instant now) {
         findBucket(request)
                 .ifPresentOrElse(
@@ -78,7 +87,7 @@ final class RequestQueue {
                 : Optional.empty();
     }
 
-    /// Returns when the next command may be admitted; [Instant#MAX] if none waits.
+    /// Returns when the next queued command may run; [Instant#MAX] if no command is queued.
     Instant wakeAt() {
         return trusted.isEmpty()
                 ? findEarliestDueBucket().map(Bucket::dueAt).map(pacer::earliestStart).orElse(Instant.MAX)
@@ -91,7 +100,8 @@ final class RequestQueue {
                 : buckets.values().stream().min(Comparator.comparing(Bucket::dueAt));
     }
 
-    /// Passes the commands that are due to `admission`, until the turn is full or its slice is over.
+    /// Passes the commands that are due to `admission`, until the turn's batch is full or the deployers' CPU time
+    /// slice is used up.
     void admit(Turn turn, Consumer<Asked> admission) {
         Instant now = turn.now();
         if (!trusted.isEmpty()) {
@@ -123,6 +133,8 @@ final class RequestQueue {
         pacer.pauseAfter(slice, now);
     }
 
+    /// Deducts a command's CPU time from a deployer's bucket. For a busy deployer, the cost is multiplied by the
+    /// number of busy deployers.
     private void charge(Bucket bucket, Duration cost, Instant now) {
         Instant busyFrom = now.minus(BURST.dividedBy(2));
         long busy = buckets.values().stream()
@@ -146,7 +158,7 @@ final class RequestQueue {
         return expired;
     }
 
-    /// Returns all waiting commands.
+    /// Returns the queued commands of all senders.
     Stream<Asked> stream() {
         return Stream.concat(
                 trusted.stream(),

@@ -14,30 +14,31 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.stream.Stream;
 
-/// Examines every service from time to time, even if nothing has happened, in case an event was missed.
+/// Periodically schedules every service for reconciliation, even without a change, in case an event was missed.
 ///
-/// Each turn examines a limited number of tasks; the next part follows after a pause, in which the leader
-/// reads heartbeats and requests.
+/// Each turn covers a limited number of tasks. The next part follows after a pause, in which the leader processes
+/// heartbeats and requests.
 final class ServiceSweep {
     private static final Duration PAUSE_BETWEEN_PARTS = Duration.ofMillis(100);
 
     private final Limits limits;
     private Instant due = Instant.EPOCH;
     private Iterator<Id<Service>> services = Collections.emptyIterator();
-    /// The remaining tasks of a service that has too many for one turn.
+    /// The remaining tasks of a service that is too large to reconcile in one turn.
     private Iterator<Task> tasks = Collections.emptyIterator();
 
     ServiceSweep(Limits limits) {
         this.limits = limits;
     }
 
-    /// Starts again with the first service at the next turn.
+    /// Restarts the sweep with the first service at the next turn.
     void restart() {
         due = Instant.EPOCH;
         services = Collections.emptyIterator();
         tasks = Collections.emptyIterator();
     }
 
+    /// Adds the next part of the services and tasks to the agenda, if that part is due.
     void advance(View view, Instant now, Agenda agenda) {
         if (due.isAfter(now)) {
             return;
@@ -57,7 +58,7 @@ final class ServiceSweep {
             }
             Id<Service> next = services.next();
             Collection<Task> ofService = view.tasksOf(next);
-            // Only the whole of a job or a global service shows what it lacks.
+            // A job or a global service must be examined as a whole to find missing tasks.
             boolean isSplittable = view.services()
                     .find(next)
                     .filter(service -> !(service.spec().mode() instanceof Mode.Replicated))
@@ -76,7 +77,7 @@ final class ServiceSweep {
         return tasks.hasNext() || services.hasNext();
     }
 
-    /// When the next turn is needed.
+    /// Returns when the next part of the sweep is due.
     Instant wakeAt() {
         return due;
     }

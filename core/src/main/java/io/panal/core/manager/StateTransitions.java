@@ -19,11 +19,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/// Finds the decisions that a turn's changes show by themselves, whichever step or command has made them: a node's
-/// state, a service's count of replicas, and the holder of a moving address.
+/// Derives decisions for the history by comparing the state before and after a turn, regardless of which step or
+/// command made the change. Covers a node's state, a service's replica count, and the holder of a moving address.
 final class StateTransitions {
     private StateTransitions() {}
 
+    /// Returns a decision for each node that went down or recovered, each scaled service, and each moved address
+    /// in the turn.
     static List<Decision> find(Turn turn) {
         View before = turn.draft().base();
         List<Decision> decisions = new ArrayList<>();
@@ -70,7 +72,8 @@ final class StateTransitions {
         return Optional.of(new Decision.Scale(service, from, to, reason));
     }
 
-    /// Takes the previous holder from the history if it has let go before its successor has reported.
+    /// Returns a decision if a moving address has a new holder. Takes the previous holder from the history if that
+    /// holder released the address before the successor reported.
     private static Optional<Decision> compareHolders(MovingAddress address, View before, View after) {
         String from = findHolder(address, before)
                 .or(() -> before.decisions()
@@ -82,7 +85,7 @@ final class StateTransitions {
                 .map(to -> new Decision.AddressMove(address.address(), from, to, explainMove(address, from, after)));
     }
 
-    /// Returns the host name of the last candidate that has claimed the address, among those that are ready.
+    /// Returns the host name of the ready candidate node that claimed the moving address most recently.
     private static Optional<String> findHolder(MovingAddress address, View view) {
         return AddressCandidates.group(address, view).stream()
                 .filter(node -> isReady(node) && heldSince(address, node).isPresent())

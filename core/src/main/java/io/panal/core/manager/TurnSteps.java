@@ -55,13 +55,15 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Runs the steps of a turn in their order. Each step sees the changes of the earlier ones.
+/// Runs the steps of a turn, one pass of the leader's reconciliation loop, in a fixed order. Each step sees the
+/// changes of the earlier steps.
 final class TurnSteps {
+    /// The delay before rechecking a deployer's service that waits for the evacuation of volumes.
     private static final Duration EVACUATION_POLL = Duration.ofMillis(200);
 
     private TurnSteps() {}
 
-    /// What a leader keeps from one turn to the next.
+    /// The in-memory state that the leader keeps from one turn to the next.
     record LeaderState(
             Agenda agenda,
             Rollouts rollouts,
@@ -70,7 +72,9 @@ final class TurnSteps {
             MemberReconciler members,
             ReleaseVerdicts verdicts) {}
 
-    /// @return see [Dispatcher#overdueAt]
+    /// Runs all steps of a turn: stores the nodes' reports and the membership, and then calls [#decide].
+    ///
+    /// @return the dispatcher's next deadline; see [Dispatcher#overdueAt]
     static Instant run(Turn turn, LeaderState state, KeySequence secrets) {
         state.dispatcher().reconcile(turn);
         state.members().record(turn);
@@ -78,7 +82,10 @@ final class TurnSteps {
         return decide(turn, state, secrets);
     }
 
-    /// The steps after the news of the nodes, which a [Projection] makes up.
+    /// Reconciles volumes and services, allocates addresses, and schedules tasks. These steps follow the
+    /// processing of node reports, which a [Projection] simulates.
+    ///
+    /// @return the dispatcher's next deadline
     static Instant decide(Turn turn, LeaderState state, KeySequence secrets) {
         Agenda agenda = state.agenda();
         Dispatcher dispatcher = state.dispatcher();
@@ -127,16 +134,17 @@ final class TurnSteps {
             recordChange(change, turn.draft().base(), agenda);
             if (change instanceof Change.Put(Volume volume)
                     && turn.draft().base().volumes().find(volume.id()).isEmpty()) {
-                // Its readers may have started elsewhere.
+                // Tasks that read the new volume may have started on other nodes.
                 servicesSharing(volume.name(), allocated).forEach(service -> agenda.recheckAt(service, turn.now()));
             }
         }
         return dispatcher.overdueAt(allocated);
     }
 
-    /// Examines the services that are awake; those of deployers only for one slice, unless this turn has changed them.
+    /// Reconciles the services that are due on the agenda. Services of deployers share one CPU time slice, unless
+    /// changed in this turn.
     ///
-    /// @return the examined services
+    /// @return the reconciled services
     private static List<Id<Service>> examineServices(Turn turn, LeaderState state) {
         Agenda agenda = state.agenda();
         List<Id<Service>> examined = new ArrayList<>();
@@ -167,13 +175,16 @@ final class TurnSteps {
         return examined;
     }
 
+    /// Returns the service if a deployer's restrictions apply to the service.
     private static Optional<Service> findConfined(Id<Service> id, View view) {
         return view.services().find(id).filter(Service::isConfined);
     }
 
-    /// Takes the waiting tasks of deployers out of the turn's common placement, and queues their services.
+    /// Excludes the pending tasks of deployers from the turn's common scheduling pass, and queues their services
+    /// for separate scheduling.
     private static void deferPlacements(Turn turn, Agenda agenda, List<Id<Service>> examined) {
-        // A turn that only continues the queue must not refill it, or tasks that wait for long would never let it end.
+        // A turn that only continues the queue must not refill the queue, or long-pending tasks would keep the
+        // queue busy forever.
         boolean shouldEnqueue = !turn.draft().isEmpty()
                 || !examined.isEmpty()
                 || agenda.placements().isEmpty();
@@ -191,7 +202,8 @@ final class TurnSteps {
         turn.deferTasksOf(deferred);
     }
 
-    /// Assigns the turn's waiting tasks to nodes, except those that something holds back.
+    /// Assigns the turn's pending tasks to nodes, except tasks that wait for a volume, a dependency, a host check
+    /// or a fence.
     private static void placeTasks(Turn turn, LeaderState state) {
         NavigableSet<Id<Task>> held = new TreeSet<>(VolumeHolds.findHeldTasks(turn, state.agenda()::recheckAt));
         held.addAll(Dependencies.hold(turn));
@@ -202,7 +214,8 @@ final class TurnSteps {
         FencedSlots.fenceAssigned(fenced, turn);
     }
 
-    /// A node that takes tasks again lets members move apart.
+    /// Schedules all services with a disruption budget for reconciliation when a node accepts tasks again, so that
+    /// the services' members can spread out.
     private static void wakeBudgetedServices(Turn turn, Agenda agenda) {
         Predicate<Node> isOpen = node -> Filters.acceptsTasks(node) && !node.isImpaired();
         boolean hasReturned = turn.draft().changes().stream()
@@ -221,7 +234,8 @@ final class TurnSteps {
         }
     }
 
-    /// Changes made by this turn do not wake their service again. They are examined when something else wakes it.
+    /// Records this turn's change of a task or service on the agenda, without waking the service. The change is
+    /// examined when something else wakes the service.
     private static void recordChange(Change change, View before, Agenda agenda) {
         if (change instanceof Change.Delete(String kind, String id)
                 && before.find(kind, id).orElse(null) instanceof Task task
@@ -248,13 +262,14 @@ final class TurnSteps {
         }
     }
 
-    /// Wakes the tasks and services of the volumes that this turn has changed, in one pass over each node's tasks.
+    /// Schedules for reconciliation the tasks and services that mount a volume changed in this turn, in one pass
+    /// over each node's tasks.
     private static void wakeUsersOfVolumes(Turn turn, Agenda agenda) {
         List<Volume> changed = new ArrayList<>();
         for (Change change : turn.draft().changes()) {
             if (change instanceof Change.Put(Volume volume)) {
                 Optional<Volume> previous = turn.draft().base().volumes().find(volume.id());
-                // Most changes are of its size or of a copy's progress.
+                // Most changes affect only the volume's size or a copy's progress.
                 if (previous.filter(old -> old.owner().equals(volume.owner())
                                 && transferPhase(old).equals(transferPhase(volume))
                                 && old.mayPause() == volume.mayPause())
@@ -267,6 +282,7 @@ final class TurnSteps {
         wakeUsers(changed, turn.view(), agenda);
     }
 
+    /// Schedules for reconciliation the tasks and services that mount these volumes.
     private static void wakeUsers(List<Volume> volumes, View view, Agenda agenda) {
         VolumeClaims.tasksMounting(volumes, view).forEach(agenda::wake);
         volumes.stream()
@@ -276,7 +292,7 @@ final class TurnSteps {
                 .forEach(agenda::wake);
     }
 
-    /// Wakes the services that a change of an object affects.
+    /// Schedules for reconciliation the services that a change of an object affects.
     private static void wake(Change change, View before, View after, Agenda agenda) {
         switch (change) {
             case Change.Put(Volume _) -> {}
@@ -286,13 +302,14 @@ final class TurnSteps {
         }
     }
 
+    /// Schedules for reconciliation the services and tasks that depend on an object.
     private static void wake(Stored<?> object, View view, Agenda agenda) {
         switch (object) {
             case Service service -> {
                 agenda.wake(service.id());
                 // An auth service joins the ingress network.
                 Routes.affectedAuthServices(service.spec(), view).forEach(auth -> agenda.wake(auth.id()));
-                // Another writer of its volumes may be waiting for it.
+                // Another service that writes to the same volumes may be waiting for this service.
                 view.mounts()
                         .namesOf(service.id())
                         .flatMap(name -> servicesSharing(name, view))
@@ -318,7 +335,7 @@ final class TurnSteps {
         }
     }
 
-    /// The services that mount a volume, if there are several.
+    /// Returns the services that mount a volume; empty if the volume has fewer than two users.
     private static Stream<Id<Service>> servicesSharing(String volume, View view) {
         List<Mounts.User> users = view.mounts().usersOf(volume);
         return users.size() < 2 ? Stream.empty() : users.stream().map(Mounts.User::service);

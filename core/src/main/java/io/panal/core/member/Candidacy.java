@@ -11,29 +11,30 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Decides when a member of the log stands for election, so that a swarm without a leader has a new one within a
-/// second or two.
+/// Decides when a Raft member starts an election, so that a swarm replaces a dead leader within a second or two.
 ///
-/// The Raft engine has its own election timeout, but that is long because heartbeats are rare; it is the last
-/// resort. This class detects a dead leader earlier: the connections of a process close when it ends, and a host
-/// without power does not answer.
+/// The Raft engine has its own election timeout, which is long because heartbeats are rare, and serves as the last
+/// resort. This class detects a dead leader earlier: the connections of a process close when the process exits,
+/// and a host without power does not respond.
 ///
-/// **A member can never be sure that the leader is dead**, because the fault may be in its own network. So it only
-/// stops following the leader, and asks the others whether they would vote for it (the pre-vote of Ongaro's thesis,
-/// section 9.6). A member that is asked probes the leader itself before it answers. A new term therefore begins only
-/// when a majority has lost the leader.
+/// **A member can never be sure that the leader is dead**, because the fault may be in the member's own network.
+/// So the member only stops following the leader, and requests pre-votes (Ongaro's thesis, section 9.6). The
+/// receiver of a pre-vote request probes the leader before responding. A new term therefore begins only when a
+/// majority has lost the leader.
 ///
-/// Members take turns in the order of their ids, so that they do not compete. Each round lasts twice as long as
-/// the previous one, until votes arrive within a turn. Rounds become short again if votes arrive in time but are
-/// refused, or if other members can be heard again.
+/// To avoid split votes, each member has a time slot in each election round, in the order of the ids. Each round
+/// lasts twice as long as the previous round, until votes arrive within a slot. Rounds become short again if votes
+/// arrive in time but are refused, or if other members become reachable again.
 public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect> {
-    /// The time between two members' turns in the first round.
+    /// The length of each member's time slot for starting an election, in the first round.
     static final Duration FIRST_SLOT_LENGTH = Duration.ofMillis(800);
+    /// Caps the length of a member's election slot, which doubles with each round.
     static final Duration SLOT_LENGTH_MAX = Duration.ofSeconds(3);
-    /// After this time without a heartbeat, the leader is suspected. It sends one every 2.5 s.
+    /// The time without a heartbeat after which the leader is suspected to be dead. The leader sends a heartbeat
+    /// every 2.5 s.
     static final Duration SILENCE_LIMIT = Duration.ofMillis(3_200);
-    /// How many connection attempts to the leader's host may time out before it counts as dead. The first packet
-    /// may have been lost.
+    /// The number of consecutive connection timeouts after which the leader's host counts as dead. A single
+    /// timeout may be just a lost packet.
     static final int PROBE_TIMEOUTS_MAX = 2;
     static final Duration FIRST_PROBE_PAUSE = Duration.ofMillis(100);
     static final Duration LONGEST_PROBE_PAUSE = Duration.ofSeconds(1);
@@ -41,12 +42,13 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
     private final Id<Node> self;
     private RaftStatus raftStatus = new RaftStatus(Role.FOLLOWER, Optional.empty(), Duration.ZERO, List.of());
     private Optional<Suspicion> suspicion = Optional.empty();
+    /// The election schedule while there is no leader; empty otherwise.
     private Optional<ElectionSchedule> vacancy = Optional.empty();
-    /// This member does not stand before this time, because another one has asked for its vote.
+    /// The earliest time for this member's next election, after another member has requested a vote.
     private Instant electionDeferredUntil = Instant.MIN;
-    /// When another member last asked for a vote or announced its start.
+    /// The time of the last vote request or startup announcement from another member.
     private Instant lastPeerContact = Instant.MIN;
-    /// Whether a pre-vote waits for this member's opinion of the leader.
+    /// Indicates that a pre-vote request is held back until the probe of the leader has a result.
     private boolean hasPendingPreVote;
 
     /// This member's role in the Raft engine.
@@ -56,13 +58,14 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
         LEADER
     }
 
+    /// An input to the election logic: the Raft status, a message from a peer, a probe result or a timer.
     public sealed interface Event {}
 
-    /// The state of the Raft engine.
+    /// Reports the current state of the local Raft engine.
     ///
-    /// @param leader the leader that this member follows, even if it has died since
-    /// @param silence time since the leader's last message; zero if there is no leader
-    /// @param members the members with a vote, in the order of their ids
+    /// @param leader the leader that this member follows, even if that leader has died since
+    /// @param silence the time since the leader's last message; zero if there is no leader
+    /// @param members the voting members, sorted by id
     public record RaftStatus(Role role, Optional<Id<Node>> leader, Duration silence, List<Id<Node>> members)
             implements Event {
         public RaftStatus {
@@ -70,61 +73,65 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
         }
     }
 
-    /// Another member has opened its stream of entries and heartbeats to this member.
+    /// Reports that another member has opened a stream of log entries and heartbeats to this member.
     public record StreamBegan(Id<Node> node) implements Event {}
 
-    /// The stream has ended: the other process ended, or it opens a new stream, as after a change of members.
+    /// Reports that another member's stream of log entries has closed. That member has exited, or is opening a new
+    /// stream, as after a membership change.
     public record StreamEnded(Id<Node> node) implements Event {}
 
-    /// The result of [ProbeLeader].
+    /// Reports the result of the connection attempt that [ProbeLeader] requested.
     public record LeaderProbed(Id<Node> node, ProbeResult response) implements Event {}
 
-    /// How a host answers a connection attempt to its managers' port.
+    /// The outcome of a connection attempt to a host's manager port.
     public enum ProbeResult {
         /// A process accepted the connection.
         LISTENS,
         /// The host's kernel refused the connection.
         REFUSES,
-        /// There was no answer in time.
+        /// The connection attempt timed out.
         SILENT
     }
 
-    /// Another member asks for this member's vote.
+    /// Reports that another member requests this member's vote.
     public record VoteRequested(Id<Node> by) implements Event {}
 
-    /// Another member asks whether this member would vote for it. The Raft engine gets the question after
+    /// Reports that another member requests a pre-vote. The Raft engine receives the request only after
     /// [RespondToPreVotes].
     public record PreVoteRequested(Id<Node> by) implements Event {}
 
-    /// Another member announces its start, as every member does.
+    /// Reports the announcement that every member sends to the other members at startup.
     public record PeerStarted(Id<Node> by) implements Event {}
 
-    /// The time of [#wakeAt] has come.
+    /// Reports that the timer requested by [#wakeAt] has expired.
     public record Woken() implements Event {}
 
+    /// An action that the election logic asks the runtime to perform on the Raft engine or the network.
     public sealed interface Effect {}
 
-    /// Ask the Raft engine for its state; [RaftStatus] is the answer.
+    /// Requests the state of the Raft engine, which arrives as a [RaftStatus] event.
     public record QueryRaftStatus() implements Effect {}
 
-    /// Try to connect to the member's address; [LeaderProbed] is the answer.
+    /// Requests a connection attempt to the leader's address. The result arrives as a [LeaderProbed] event.
     public record ProbeLeader(Id<Node> node) implements Effect {}
 
-    /// Stop following this leader until its next message. The Raft engine grants no pre-vote while it follows one.
+    /// Makes the Raft engine stop following the leader until the leader's next message. The engine grants no
+    /// pre-vote while following a leader.
     public record ForgetLeader(Id<Node> leader) implements Effect {}
 
-    /// Pass all waiting pre-votes to the Raft engine, after the effects before this one.
+    /// Passes all held pre-vote requests to the Raft engine, after the preceding effects have run.
     public record RespondToPreVotes() implements Effect {}
 
-    /// Ask for pre-votes, and stand for election if a majority grants them. Does nothing if there is a leader.
+    /// Requests pre-votes, and starts an election if a majority agrees. Does nothing if there is a leader.
     public record StartElection() implements Effect {}
 
-    /// A leader that may be dead.
+    /// The state of probing a leader that may be dead.
     ///
-    /// @param timeouts how many connection attempts in a row have timed out
-    /// @param pause before the next attempt, if the last one was answered
-    /// @param nextProbeAt time of the next attempt; empty while one is in progress
+    /// @param timeouts the number of consecutive connection attempts that have timed out
+    /// @param pause the delay before the next attempt, if the last attempt got a response
+    /// @param nextProbeAt the time of the next attempt; empty while an attempt is in progress
     private record Suspicion(Id<Node> node, Instant since, int timeouts, Duration pause, Optional<Instant> nextProbeAt) {
+        /// Returns whether a probe of the leader is in progress or the last probe has timed out.
         boolean isUndecided() {
             return timeouts > 0 || nextProbeAt.isEmpty();
         }
@@ -133,10 +140,12 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
             return new Suspicion(node, since, timeouts, pause, Optional.empty());
         }
 
+        /// Returns a copy that counts another timeout and schedules the next probe immediately.
         Suspicion withProbeTimeout(Instant now) {
             return new Suspicion(node, since, timeouts + 1, pause, Optional.of(now));
         }
 
+        /// Returns a copy that resets the timeout count and schedules the next probe with exponential backoff.
         Suspicion withProbeSuccess(Instant now) {
             Duration twice = pause.multipliedBy(2);
             Duration next = twice.compareTo(LONGEST_PROBE_PAUSE) < 0 ? twice : LONGEST_PROBE_PAUSE;
@@ -144,24 +153,26 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
         }
     }
 
-    /// A time without a leader.
+    /// This member's schedule of election attempts while there is no leader.
     ///
-    /// @param lostLeader the leader that seems dead, and so has no turn
-    /// @param round the round's number, from 0
-    /// @param slotAt when this member stands if there is still no leader
-    /// @param latestSlotAt the latest time to which others can postpone this turn, because a member that can never
-    ///     win may ask again and again
-    /// @param lastElectionAt when this member last stood; empty once the result is known
+    /// @param lostLeader the leader that seems dead, and so gets no time slot
+    /// @param round the number of the election round, from 0
+    /// @param slotAt the time at which this member starts an election if there is still no leader
+    /// @param latestSlotAt the latest time to which other members can postpone the slot, because a member that can
+    ///     never win may request votes again and again
+    /// @param lastElectionAt the start of this member's last election; empty once the result is known
     private record ElectionSchedule(Optional<Id<Node>> lostLeader, int round, Instant slotAt, Instant latestSlotAt, Optional<Instant> lastElectionAt) {
         ElectionSchedule withSlotPostponed(Instant until) {
             return new ElectionSchedule(lostLeader, round, later(slotAt, until.isBefore(latestSlotAt) ? until : latestSlotAt), latestSlotAt, lastElectionAt);
         }
 
+        /// Returns when to check the result of this member's last election; empty if no result is pending.
         Optional<Instant> resultCheckAt() {
             return lastElectionAt.map(at -> at.plus(FIRST_SLOT_LENGTH));
         }
     }
 
+    /// Creates the election logic for the local node `self`, which starts as a follower without a leader.
     public Candidacy(Id<Node> self) {
         this.self = self;
     }
@@ -204,6 +215,7 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
         return raftStatus.leader().filter(node::equals).isPresent();
     }
 
+    /// Checks the leader's heartbeat if there is a leader, and otherwise schedules or starts an election.
     private List<Effect> onRaftStatus(RaftStatus status, Instant now) {
         raftStatus = status;
         Optional<Id<Node>> lostLeader = vacancy.flatMap(ElectionSchedule::lostLeader);
@@ -225,7 +237,10 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
         return startElectionIfDue(now);
     }
 
-    /// @param lastMessageAt time of the leader's last message
+    /// Starts probing a leader whose heartbeat is overdue, and drops a suspicion that a newer message has
+    /// disproved.
+    ///
+    /// @param lastMessageAt the time of the leader's last message
     private List<Effect> checkLeaderHeartbeat(Instant lastMessageAt, Instant now) {
         suspicion = suspicion.filter(
                 doubt -> isCurrentLeader(doubt.node()) && doubt.since().isAfter(lastMessageAt));
@@ -234,6 +249,7 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
         return isSilent ? suspectLeader(raftStatus.leader().orElseThrow(), now) : List.of();
     }
 
+    /// Starts probing the leader, unless that leader is already suspected.
     private List<Effect> suspectLeader(Id<Node> node, Instant now) {
         if (suspicion.filter(doubt -> doubt.node().equals(node)).isPresent()) {
             return List.of();
@@ -242,6 +258,7 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
         return List.of(new ProbeLeader(node));
     }
 
+    /// Holds a pre-vote request back, defers this member's own election, and probes the current leader.
     private List<Effect> onPreVoteRequested(Id<Node> candidate, Instant now) {
         hasPendingPreVote = true;
         deferElection(candidate, now);
@@ -253,11 +270,14 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
         return suspectLeader(leader.get(), now);
     }
 
+    /// Clears any suspicion of a member that has opened a log stream, and queries the Raft status.
     private List<Effect> onStreamBegan(Id<Node> node) {
         suspicion = suspicion.filter(doubt -> !doubt.node().equals(node));
         return List.of(new QueryRaftStatus());
     }
 
+    /// Treats the leader as dead after a refused connection or repeated timeouts, and otherwise schedules the next
+    /// probe.
     private List<Effect> onLeaderProbed(Id<Node> node, ProbeResult response, Instant now) {
         if (suspicion.filter(doubt -> doubt.node().equals(node)).isEmpty()) {
             return List.of();
@@ -277,12 +297,15 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
         return scheduleSlotAt(later(now.plus(slotOffset(0, lostLeader)), electionDeferredUntil), lostLeader, 0, Optional.empty());
     }
 
+    /// Returns an election schedule whose slot can be postponed by at most the slot length of the next round.
     private static ElectionSchedule scheduleSlotAt(Instant slotAt, Optional<Id<Node>> lostLeader, int round, Optional<Instant> lastElectionAt) {
         return new ElectionSchedule(lostLeader, round, slotAt, slotAt.plus(slotLength(round + 1)), lastElectionAt);
     }
 
-    /// If this member has stood and is already a follower again, votes arrive within a turn, so rounds can be
-    /// short again.
+    /// Returns the schedule adjusted to the result of this member's last election, once that result is due.
+    ///
+    /// If this member is already a follower again, votes arrive within a slot, so the backoff is reset to the
+    /// first round.
     private ElectionSchedule applyElectionResult(ElectionSchedule schedule, Instant now) {
         if (schedule.resultCheckAt().filter(at -> !at.isAfter(now)).isEmpty()) {
             return schedule;
@@ -294,7 +317,8 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
                 : new ElectionSchedule(schedule.lostLeader(), schedule.round(), schedule.slotAt(), schedule.latestSlotAt(), Optional.empty());
     }
 
-    /// Another member may ask for a vote before this one knows that there is no leader.
+    /// Postpones this member's own election, because another member has requested a vote. The request may arrive
+    /// before this member has detected the loss of the leader.
     private void deferElection(Id<Node> candidate, Instant now) {
         int round = vacancy.map(ElectionSchedule::round).orElse(0);
         // On a slow connection, requests arrive in every round. After a partition, the first one arrives after a
@@ -304,7 +328,7 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
             resetElectionBackoff(now);
         }
         lastPeerContact = now;
-        // All members receive this request at about the same time, so their turns keep their order.
+        // All members receive this request at about the same time, so the slots stay in order.
         electionDeferredUntil = now.plus(slotLength(isContactRestored ? 1 : round + 1)).plus(slotOffset(0, Optional.of(candidate)));
         vacancy = vacancy.map(schedule -> schedule.withSlotPostponed(electionDeferredUntil));
     }
@@ -313,7 +337,8 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
         return one.isAfter(other) ? one : other;
     }
 
-    /// A member that was unreachable can vote now, so a new election may succeed.
+    /// Returns to the first election round if that gives an earlier slot. A member that was unreachable can vote
+    /// now, so a new election may succeed.
     private List<Effect> resetElectionBackoff(Instant now) {
         lastPeerContact = now;
         vacancy = vacancy.map(open -> {
@@ -323,6 +348,7 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
         return List.of();
     }
 
+    /// Starts the leader probe and the Raft status query that are due.
     private List<Effect> onTimer(Instant now) {
         List<Effect> effects = new ArrayList<>();
         suspicion
@@ -352,12 +378,14 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
         return startsElection ? List.of(new StartElection()) : List.of();
     }
 
-    /// The time from this member's turn to its next one, with a turn for each member.
+    /// Returns the time from this member's election slot to the same member's next slot, which leaves a slot for
+    /// every member.
     private Duration delayUntilNextSlot(int round, Optional<Id<Node>> lostLeader) {
         return slotLength(round).multipliedBy(raftStatus.members().size()).plus(slotOffset(round, lostLeader));
     }
 
-    /// The time for the turns of the members before this one.
+    /// Returns the total length of the election slots that precede this member's slot in a round. A lost leader
+    /// has no slot.
     private Duration slotOffset(int round, Optional<Id<Node>> lostLeader) {
         long before = raftStatus.members().stream()
                 .takeWhile(node -> !node.equals(self))
@@ -366,6 +394,7 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
         return slotLength(round).multipliedBy(before);
     }
 
+    /// Returns the length of an election slot, which doubles with each round up to a limit.
     private static Duration slotLength(int round) {
         Duration turn = FIRST_SLOT_LENGTH.multipliedBy(1L << Math.min(round, 10));
         return turn.compareTo(SLOT_LENGTH_MAX) < 0 ? turn : SLOT_LENGTH_MAX;

@@ -1,17 +1,19 @@
 package io.panal.core.member;
 
-/// What a node is about to do with its membership. It is stored before the first step, so that the next start
-/// finishes or undoes what a crash has interrupted.
+/// The membership operation, such as join or leave, that a node has begun. The intent is stored before the first
+/// step, so that the next start can finish or undo an operation that a crash has interrupted.
 public enum Intent {
     NONE,
     INIT,
     JOIN,
     RESTORE,
-    /// `--force-new-cluster`, until the log has this node as its only member.
+    /// The first phase of `--force-new-cluster`, which lasts until this node is the only Raft member.
     FORCE_NEW,
-    /// Follows [#FORCE_NEW] and [#RESTORE], until the state has this node as its only manager.
+    /// The phase after [#FORCE_NEW] and [#RESTORE], which lasts until this node is the only manager in the cluster
+    /// state.
     LEAD_ALONE,
     LEAVE,
-    /// Another host has this node's identity. Lasts until the user leaves or joins.
+    /// The node keeps out of the swarm, because another host has the same node identity. Lasts until the user
+    /// leaves or joins.
     STAY_OUT
 }

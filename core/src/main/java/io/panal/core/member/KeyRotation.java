@@ -2,47 +2,53 @@ package io.panal.core.member;
 
 import java.util.Optional;
 
-/// Decides the next step when the swarm changes its data keys, which encrypt the log and snapshots on every
-/// member's disk. The leader takes the steps, and a new leader continues them.
+/// Decides the next step in rotating the data keys, which encrypt the Raft log and snapshots on every member's
+/// disk. The leader takes the steps, and a new leader continues the rotation.
 ///
-/// All members learn a key before any of them uses it. Afterwards a snapshot replaces everything that was
+/// All members receive a key before any member uses that key. Afterwards a snapshot replaces everything that was
 /// encrypted with an older key.
 public final class KeyRotation {
     private KeyRotation() {}
 
-    /// The keys in the leader's log.
+    /// The state of the data keys in the leader's Raft log.
     ///
-    /// @param newest the last key that was created
-    /// @param used the key that encrypts new entries
-    /// @param settled the oldest key that still encrypts data on any disk
-    /// @param purpose why the newest key was created; another number requests another key
-    /// @param knownToAll whether every member, reachable or not, has learnt the newest key, and also a node that
-    ///     is joining, see [#mayJoin]
+    /// @param newest the id of the last key that was created
+    /// @param used the id of the key that encrypts new entries
+    /// @param settled the id of the oldest key that still encrypts data on any disk
+    /// @param purpose a number that identifies why the newest key was created; a different number requests a new
+    ///     key
+    /// @param knownToAll whether every member, reachable or not, and any joining node has received the newest key;
+    ///     see [#mayJoin]
     public record Keys(int newest, int used, int settled, long purpose, boolean knownToAll) {}
 
-    /// An entry for the log.
+    /// A step of a key rotation, which the leader appends to the Raft log.
     public sealed interface Step {
-        /// Tells all members a new key.
+        /// Distributes a new data key to all members, without activating the key.
         record Know(int id, long purpose) implements Step {}
 
-        /// All members encrypt with this key from now on.
+        /// Makes all members encrypt with this data key from now on.
         record Use(int id) implements Step {}
 
-        /// All members delete data that was encrypted with older keys.
+        /// Makes all members delete the data that was encrypted with older keys.
         record Settle(int id) implements Step {}
     }
 
-    /// Whether a node may join as a member. It may receive only a snapshot, which is encrypted with the present
-    /// key. No other key comes into use before the node has joined or failed to join.
+    /// Returns whether a node has the newest data key, and so may join the Raft group.
     ///
-    /// @param known the newest key that the node has learnt
-    /// @param newest the newest key that the leader knows
+    /// The node may receive only a snapshot, which is encrypted with the current key. No other key comes into use
+    /// before the node has joined or failed to join.
+    ///
+    /// @param known the id of the newest key that the node has
+    /// @param newest the id of the newest key that the leader has
     public static boolean mayJoin(int known, int newest) {
         return known >= newest;
     }
 
+    /// Returns the next step of the key rotation: distribute a new key, activate the key, or delete data under
+    /// older keys.
+    ///
     /// @param desired the purpose for which the newest key should have been created; 0 for no change
-    /// @return empty if there is nothing to do, or if a member has not learnt the newest key yet
+    /// @return empty if there is nothing to do, or if a member has not received the newest key yet
     public static Optional<Step> next(Keys keys, long desired) {
         if (keys.newest() != keys.used()) {
             return keys.knownToAll() ? Optional.of(new Step.Use(keys.newest())) : Optional.empty();

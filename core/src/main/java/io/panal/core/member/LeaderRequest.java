@@ -11,70 +11,76 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/// A manager's request to the leader, which may be the manager itself, even while the leader changes.
+/// Drives a manager's request to the leader, with retries across leader changes. The leader may be the same
+/// manager.
 ///
-/// Each effect is answered by one event. If the leader is lost during a command, the command is sent again if that
-/// is safe. The state then shows whether the first attempt succeeded.
+/// Each effect results in exactly one event. If the leader is lost during a command, the command is retried if a
+/// retry is safe. The cluster state then shows whether the first attempt succeeded.
 public final class LeaderRequest implements Actor<LeaderRequest.Event, LeaderRequest.Effect> {
-    /// How long a newly elected leader may need until it answers. No event reports that it is ready.
+    /// The retry delay while a newly elected leader is not yet ready to respond. No event reports that readiness.
     private static final Duration READY_DELAY = Duration.ofMillis(50);
 
-    /// If empty, the request only asks for the version of the leader's state.
+    /// The command to send; empty if the request only queries the version of the leader's state.
     private final Optional<Command> command;
 
     private final Instant deadline;
     private boolean isRetry;
-    /// An answer that waits until this manager's view contains the change.
+    /// The leader's response, held back until this manager's view contains the change.
     private Optional<Response> pendingResponse = Optional.empty();
     private long awaitedVersion;
 
+    /// The start of a request to the leader, or the result of the request's last effect.
     public sealed interface Event {}
 
+    /// Starts the request to the leader.
     public record Begun() implements Event {}
 
-    /// The leader's answer to the command; [Responses#NO_LEADER] if it stopped leading in the meantime.
+    /// Delivers the leader's response to the command, which is [Responses#NO_LEADER] if the leader has stepped
+    /// down in the meantime.
     public record Responded(Response response) implements Event {}
 
-    /// The leader was still leading when it answered, and its state contains every change that was acknowledged
-    /// before the question.
+    /// Reports that the leader has confirmed being the leader, with a state that contains every change
+    /// acknowledged before the query.
     ///
-    /// @param version the version of its state
+    /// @param version the version of the leader's state
     public record Confirmed(long version) implements Event {}
 
-    /// No leader received the request.
+    /// Reports that no leader received the request.
     ///
     /// @param leaderKnown whether there seems to be a leader nevertheless
     public record LeaderNotReached(boolean leaderKnown) implements Event {}
 
-    /// There was no answer. The leader may have carried out the request.
+    /// Reports that no response arrived. The leader may have executed the request.
     public record ResponseLost() implements Event {}
 
-    /// This manager has halted, as when its disk is full.
+    /// Reports that this manager has halted, for example because of a full disk.
     ///
-    /// @param reason the reason for the user
-    /// @param alone whether it is the only manager; its state is then the newest
+    /// @param reason the explanation for the user
+    /// @param alone whether this is the only manager, so that the local state is the newest
     public record Halted(String reason, boolean alone) implements Event {}
 
-    /// The view that [AwaitView] asked for has arrived, or the deadline has passed.
+    /// Reports that the state version requested by [AwaitView] has arrived, or that the deadline has passed.
     ///
-    /// @param view this manager's present view
+    /// @param view this manager's current cluster state
     public record ViewWaitEnded(View view) implements Event {}
 
-    /// There may be another leader, or the deadline has passed.
+    /// Reports the end of an [AwaitLeader] wait: the leader may have changed, or the deadline has passed.
     public record LeaderWaitEnded() implements Event {}
 
+    /// The next action of a request to the leader: send, wait or finish.
     public sealed interface Effect {}
 
-    /// Send a command to the leader; if empty, ask for the version of its state.
+    /// Sends a command to the leader, or queries the version of the leader's state if `command` is empty.
     public record SendToLeader(Optional<Command> command) implements Effect {}
 
-    /// Wait until this manager's view has at least this version.
+    /// Waits until this manager's cluster state has at least `version`, or until the deadline.
     public record AwaitView(long version, Instant until) implements Effect {}
 
-    /// Wait until there may be another leader.
+    /// Waits until the leader may have changed, or until the deadline.
     public record AwaitLeader(Instant until) implements Effect {}
 
-    /// The request has ended. If it only asked for the state, `Done` means that this manager's view is new enough.
+    /// Finishes the request with the response for the caller. For a request without a command, `Done` means that
+    /// this manager's view is up to date.
     public record End(Response response) implements Effect {}
 
     private LeaderRequest(Optional<Command> command, Instant deadline) {
@@ -82,17 +88,18 @@ public final class LeaderRequest implements Actor<LeaderRequest.Event, LeaderReq
         this.deadline = deadline;
     }
 
-    /// Sends a command to the leader.
+    /// Creates a request that has the leader execute a command, with retries until the deadline.
     public static LeaderRequest forCommand(Command command, Instant deadline) {
         return new LeaderRequest(Optional.of(command), deadline);
     }
 
-    /// Waits until this manager's view contains every change that was acknowledged before.
+    /// Creates a read barrier: a request that waits until this manager's view contains every previously
+    /// acknowledged change.
     public static LeaderRequest forCatchUp(Instant deadline) {
         return new LeaderRequest(Optional.empty(), deadline);
     }
 
-    /// No timer is needed, because the effects have deadlines.
+    /// Returns empty: the request needs no timer, because the effects have deadlines.
     @Override
     public Optional<Instant> wakeAt() {
         return Optional.empty();
@@ -117,6 +124,8 @@ public final class LeaderRequest implements Actor<LeaderRequest.Event, LeaderReq
         };
     }
 
+    /// Finishes with a rejection, or waits until a successful change is visible locally. After a retry, first
+    /// queries the leader's state version.
     private Effect onResponse(Response response) {
         if (isRetry) {
             pendingResponse = Optional.of(response);
@@ -134,6 +143,8 @@ public final class LeaderRequest implements Actor<LeaderRequest.Event, LeaderReq
         return new AwaitView(version, deadline);
     }
 
+    /// Finishes the request. For a retried command, uses the cluster state to determine whether the first attempt
+    /// succeeded.
     private Effect onViewWaitEnded(View view) {
         if (pendingResponse.isEmpty() && view.version() < awaitedVersion) {
             return onDeadlineExceeded();
@@ -146,11 +157,13 @@ public final class LeaderRequest implements Actor<LeaderRequest.Event, LeaderReq
         return new End(view.version() < awaitedVersion ? doneOrUnknown(settled) : settled);
     }
 
-    /// Without the newest state, the refusal of a repeated command says nothing about its first attempt.
+    /// Returns a successful response unchanged, and replaces any other response with "outcome unknown". Without
+    /// the newest state, the rejection of a retried command proves nothing about the first attempt.
     private static Response doneOrUnknown(Response response) {
         return response instanceof Response.Done ? response : CommandRetries.OUTCOME_UNKNOWN;
     }
 
+    /// Waits for the next leader in order to retry, or fails if the command is unsafe to retry.
     private Effect onLeaderLost(Instant now) {
         if (command.isPresent() && pendingResponse.isEmpty()) {
             if (!CommandRetries.isIdempotent(command.get())) {

@@ -11,35 +11,38 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Decides which nodes may call this member's log. A node's certificate stays valid after the node has left the
-/// log, so the certificate alone does not suffice.
+/// Decides which nodes may send Raft calls to this member. A node's certificate stays valid after the node has
+/// left the Raft group, so the certificate alone does not suffice.
 ///
-/// A member that was offline may not know the present members. It asks the members that it knows, and uses the
-/// newest answer. Only if none of them answers does it accept a node that it has never seen.
+/// A member that was offline may have an outdated member list. Such a member queries the listed members, and uses
+/// the newest response. A node that was never seen before is admitted only if no listed member responds.
 ///
-/// This is not an actor because it answers every call immediately, but it also receives the time as an argument.
+/// This class is not an actor, because every call gets an immediate verdict, but also takes the time as an
+/// argument.
 public final class LogAdmission {
-    /// How long a leader that has removed itself may still call, to receive the last answers.
+    /// The time for which a leader that has left the Raft group may still call, to receive the last responses.
     private static final Duration LEAVE_GRACE = Duration.ofSeconds(2);
     private static final Duration MEMBER_QUERY_INTERVAL = Duration.ofSeconds(1);
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(6);
     private static final int UNKNOWN_CALLERS_MAX = 100;
 
     private final Set<Id<Node>> membersAtJoin;
+    /// The time of each leader's first call after leaving the member list.
     private final Map<Id<Node>, Instant> departingLeaders = new TreeMap<>();
+    /// The time of the first call from each node that is not on the member list.
     private final Map<Id<Node>, Instant> unknownCallers = new TreeMap<>();
     private Optional<PeerMembers> newestPeerList = Optional.empty();
     private Instant lastResponseAt = Instant.MIN;
     private Instant lastQueryAt = Instant.MIN;
     private boolean hasJoined;
 
-    /// What this member's own log says.
+    /// The Raft membership according to this member's own log.
     ///
     /// @param index the index of the entry that lists the members
-    /// @param nodes all members, including those that are joining or leaving; empty before a leader has sent the
-    ///     list
-    /// @param includesSelf whether this member is on the list; false while it receives the log from its beginning
-    /// @param voters the number of members with a vote
+    /// @param nodes all members, including joining and leaving members; empty before a leader has sent the list
+    /// @param includesSelf whether this member is on the list; false while the member receives the log from the
+    ///     beginning
+    /// @param voters the number of voting members
     /// @param leader the leader that this member follows
     public record LocalMembers(long index, Set<Id<Node>> nodes, boolean includesSelf, int voters, Optional<Id<Node>> leader) {
         public LocalMembers {
@@ -47,36 +50,43 @@ public final class LogAdmission {
         }
     }
 
-    /// Another member's answer: its last committed list of members, without a change in progress.
+    /// The last committed member list that another member reports, without any change in progress.
     ///
-    /// @param index the index of the entry that lists them; the highest one is the newest
+    /// @param index the index of the log entry with the list; the highest index is the newest
     public record PeerMembers(long index, Set<Id<Node>> nodes) {
         public PeerMembers {
             nodes = Collections.unmodifiableSet(new TreeSet<>(nodes));
         }
     }
 
-    /// @param isAdmitted whether to answer the call
-    /// @param shouldQueryMembers whether to ask the known members for the present list
+    /// The decision about an incoming Raft call.
+    ///
+    /// @param isAdmitted whether to serve the call
+    /// @param shouldQueryMembers whether to query the known members for the current member list
     public record Verdict(boolean isAdmitted, boolean shouldQueryMembers) {
         private static final Verdict YES = new Verdict(true, false);
         private static final Verdict NO = new Verdict(false, false);
     }
 
-    /// @param membersAtJoin the members when this one joined; empty if unknown
+    /// Creates the admission check for a member's incoming Raft calls.
+    ///
+    /// @param membersAtJoin the members at the time when this member joined; empty if unknown
     public LogAdmission(Set<Id<Node>> membersAtJoin) {
         this.membersAtJoin = new TreeSet<>(membersAtJoin);
     }
 
-    /// Learns the present members from the leader. A joining member may have restarted with an old list in its
-    /// log, or others may have joined before it.
+    /// Records the leader's current member list, which decides admission until this member has joined.
+    ///
+    /// A joining member may have restarted with an old list in the log, or other nodes may have joined first.
     public void setMembersAtJoin(Set<Id<Node>> members) {
         membersAtJoin.clear();
         membersAtJoin.addAll(members);
         hasJoined = false;
     }
 
-    /// @param wasMember whether the caller was ever a member, as far as this one knows
+    /// Decides whether to serve a Raft call from `node`, and whether to query the peers for a newer member list.
+    ///
+    /// @param wasMember whether the caller was ever a member, according to this member's records
     public Verdict checkCaller(Id<Node> node, LocalMembers localMembers, boolean wasMember, Instant now) {
         hasJoined |= localMembers.includesSelf();
         if (localMembers.nodes().isEmpty() && membersAtJoin.isEmpty()) {
@@ -102,6 +112,8 @@ public final class LogAdmission {
         return isVouchedFor ? Verdict.YES : checkUnknownCaller(node, localMembers, wasMember, now);
     }
 
+    /// Decides about a caller that is on no member list. Admits the caller only if the local list may be outdated,
+    /// the caller was never a member, and no peer has responded in time.
     private Verdict checkUnknownCaller(Id<Node> node, LocalMembers known, boolean wasMember, Instant now) {
         // A member with a leader has an up-to-date log. With two voters, neither can be replaced without the
         // other's vote.
@@ -119,7 +131,7 @@ public final class LogAdmission {
         return new Verdict(isAdmitted, isAsking);
     }
 
-    /// Processes a known member's answer.
+    /// Records a peer's response to the query for the member list, and keeps the newest list.
     public void onPeerMembers(PeerMembers peerList, Instant now) {
         lastResponseAt = now;
         if (newestPeerList.filter(previous -> previous.index() >= peerList.index()).isEmpty()) {

@@ -3,11 +3,12 @@ package io.panal.core.member;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 
-/// One membership of a node in the log, written `NODE.n`. A node that lost its log must join under a new id.
+/// Identifies a membership of a node in the Raft group, written `NODE.n`. A node that has lost the Raft log must
+/// join under a new id.
 ///
-/// @param node the member's node
-/// @param life distinguishes the node's memberships; contains no dot
+/// @param life the incarnation, which distinguishes the memberships of the same node; contains no dot
 public record MemberId(Id<Node> node, String life) implements Comparable<MemberId> {
+    /// Parses the form `NODE.n`. A string without a dot gives a member id with an empty incarnation.
     public static MemberId parse(String text) {
         int dot = text.indexOf('.');
         return dot < 0

@@ -2,44 +2,52 @@ package io.panal.core.member;
 
 import java.time.Duration;
 
-/// What a node does next about its membership: one step, or what it waits for.
+/// The next action in reconciling a node's swarm membership: a step to run, a step to retry later, or a reason to
+/// wait.
 public sealed interface MembershipAction {
-    /// A crash after any step leaves files from which the next start goes on.
+    /// An operation that brings a node closer to the desired role. A crash after any step leaves files from which
+    /// the next start can continue.
     enum Step implements MembershipAction {
-        /// Carry out the waiting init, join or restore. If a crash has lost the request, undo its beginning.
+        /// Executes the pending init, join or restore. If a crash has lost the request, undoes the partial
+        /// work.
         ENTER("enter the swarm", 0),
-        /// Stop everything, and remove the swarm from this host.
+        /// Stops all swarm components, and removes the swarm from this host.
         LEAVE("leave the swarm", 0),
-        /// Stop everything, and remove all tasks.
+        /// Stops all swarm components and removes all tasks, because another host has this node's identity.
         STAY_OUT("stop its tasks", 0),
-        /// Begin the next generation of the log with this member alone.
+        /// Starts the next generation of the Raft log with this node as the only member.
         REMOVE_OTHERS("restart the log", 0),
-        /// Make all other managers workers, and apply the settings of the request.
+        /// Demotes all other managers to workers, and applies the settings of the `--force-new-cluster` or
+        /// restore request.
         TAKE_OVER("restart the swarm", 0),
         START_AGENT("start its agent", 0),
+        /// Switches the node to the host's new IP address.
         FOLLOW_ADDRESS("change its address", 0),
-        /// Store whether there is a log, and the managers' addresses.
+        /// Writes the file `seat`, which records whether the node has a Raft log, and the managers' addresses.
         STORE_SEAT("save its role", 0),
-        /// Get the log's keys from the leader, and run an empty log under a new name.
+        /// Fetches the data keys from the leader, and starts an empty Raft log under a new member id.
         CREATE_LOG("create its log", 0),
-        /// Run the log on disk, in place of a member that has stopped.
+        /// Starts a Raft member on the log on disk, replacing any member that has stopped.
         OPEN_LOG("open its log", 5),
+        /// Asks the leader to add this node as a voting Raft member.
         ASK_FOR_VOTE("get a vote", 1),
         CLOSE_LOG("close its log", 0),
         ERASE_LOG("erase its log", 0),
-        /// Move a log of an earlier generation to where `--force-new-cluster` finds it.
+        /// Moves a Raft log of an earlier generation to the place where `--force-new-cluster` looks for a log.
         KEEP_FORMER_LOG("move its previous log", 0),
-        /// Move an unusable log away.
+        /// Moves an unusable Raft log aside.
         KEEP_DAMAGED_LOG("move its damaged log", 0),
-        /// Have the leader prove a majority without this member, and then move its damaged log away.
+        /// Moves a damaged Raft log aside, after the leader has proven a majority without this member.
         REPLACE_LOG("replace its damaged log", 0),
         GET_MANAGER_CERTIFICATE("get a manager's certificate", 2),
         GET_WORKER_CERTIFICATE("get a worker's certificate", 2),
         RENEW_CERTIFICATE("renew its certificate", 30),
-        /// Sign a manager's certificate with the authority in the own log.
+        /// Signs a manager certificate for this node with the CA from the local Raft log.
         ISSUE_CERTIFICATE("issue its certificate", 2),
+        /// Adopts the swarm's new root certificates.
         TRUST_ROOTS("use the swarm's new root", 0),
-        /// Store the keys without the unlock key, because a worker starts without one.
+        /// Stores the node's keys without encryption by the unlock key, because a worker starts without an
+        /// unlock key.
         UNLOCK_KEYS("unlock its keys", 0);
 
         private final String description;
@@ -50,34 +58,40 @@ public sealed interface MembershipAction {
             this.pauseSeconds = pauseSeconds;
         }
 
-        /// Continues "this node cannot".
+        /// Returns the step as a phrase that completes the error message "this node cannot", such as "leave
+        /// the swarm".
         public String description() {
             return description;
         }
 
-        /// How long the step rests. Those whose effect others decide also rest after a success.
+        /// Returns the delay before the step may run again. A step whose outcome depends on other nodes is
+        /// also delayed after a success.
         Duration retryDelay(boolean hasFailed) {
             return Duration.ofSeconds(Math.max(pauseSeconds, hasFailed ? 1 : 0));
         }
     }
 
-    /// The step is needed, but was tried a moment ago.
+    /// A step that is needed, but must wait for the retry delay after a recent attempt.
     record Retry(Step step) implements MembershipAction {}
 
-    /// Nothing that the node can do helps.
+    /// The reason why a node has no membership step to run.
     enum Wait implements MembershipAction {
-        /// All places agree.
+        /// The membership is fully reconciled: orders, certificate, files and Raft member agree.
         NOTHING,
-        /// The certificate is not valid now: the user must set the clock, or join again.
+        /// The node's certificate is not valid now: the user must set the clock, or join again with a token.
         TOKEN,
-        /// The disk may be a clone, so its log must not speak for the original before the leader has been asked.
+        /// The disk may be a clone, so the Raft log must stay closed until the leader has checked the node's
+        /// identity.
         IDENTITY,
+        /// The disk lacks the free space for a Raft log.
         ROOM,
-        /// The log is damaged, and the others have no leader.
+        /// The Raft log is damaged, and the other managers have no leader.
         QUORUM,
-        /// The leader's order to erase the log.
+        /// The node waits for the leader's order to erase the Raft log.
         DISMISSAL,
+        /// The host has lost the node's IP address, and the node cannot choose another address.
         ADDRESS,
+        /// The node has lost the session with the leader.
         LEADER
     }
 }

@@ -10,57 +10,69 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Adds or removes a member of the log: repeats the request to the leader's Raft engine until it succeeds or takes
-/// too long.
+/// Adds or removes a Raft member, retrying the request to the leader's Raft engine until success or a timeout.
 ///
 /// A request can fail because another change is in progress, or because a new member has not received the whole
-/// log yet. Each effect is answered by one event.
+/// log yet. Each effect results in exactly one event.
 public final class MembershipChange implements Actor<MembershipChange.Event, MembershipChange.Effect> {
-    /// Short, because other changes wait meanwhile, and the leader tries again.
+    /// Limits the duration of a membership change. The limit is short, because other changes wait meanwhile, and
+    /// the leader retries.
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
+    /// The member to add; empty for a removal.
     private final Optional<MemberId> joiner;
     private final Id<Node> node;
     private Instant deadline = Instant.MAX;
-    /// The node's memberships at the first look, which must end. The node may have joined again since then.
+    /// The node's memberships at the first query, which this change removes. The node may have joined again since
+    /// then.
     private Optional<List<MemberId>> previousMemberships = Optional.empty();
 
+    /// The result of the last effect of a membership change.
     public sealed interface Event {}
 
-    /// The committed members, when no change is in progress. During a change, the members that it removes may
-    /// still be needed, and they delete their logs when they hear that they are removed.
+    /// Reports the committed Raft members, only while no change is in progress.
+    ///
+    /// The members that an unfinished change removes may still be needed, and a member deletes its log when
+    /// notified of the removal.
     public record MembersListed(List<MemberId> members) implements Event {
         public MembersListed {
             members = List.copyOf(members);
         }
     }
 
+    /// Reports that the Raft engine has changed the member list as requested.
     public record Done() implements Event {}
 
-    /// @param leader the present leader, if known
+    /// Reports that this node is not the leader, and so cannot change the members.
+    ///
+    /// @param leader the current leader, if known
     public record NotLeader(Optional<Id<Node>> leader) implements Event {}
 
+    /// Reports a failed attempt to read or change the Raft members, which is retried until the timeout.
     public record Failed(String reason) implements Event {}
 
-    /// The joining node must first learn the newest data key, see [KeyRotation#mayJoin].
+    /// Reports that the joining node must first receive the newest data key; see [KeyRotation#mayJoin].
     public record KeyMissing() implements Event {}
 
-    /// The pause has ended.
+    /// Reports that the delay before a retry has elapsed.
     public record PauseEnded() implements Event {}
 
+    /// The next action of a membership change: call the Raft engine, wait or finish.
     public sealed interface Effect {}
 
-    /// Ask the Raft engine for the members. During a change, the answer is [Failed].
+    /// Queries the Raft engine for the members. While another change is in progress, the result is [Failed].
     public record ListMembers() implements Effect {}
 
-    /// Ask the Raft engine to replace the present members, if they are still the same.
+    /// Asks the Raft engine to set the member list to `desired` if the list still equals `present`
+    /// (compare-and-set).
     public record Replace(List<MemberId> present, List<MemberId> desired) implements Effect {}
 
+    /// Waits before the next attempt to change the members.
     public record Pause(Duration duration) implements Effect {}
 
-    /// The change has ended.
+    /// Finishes the membership change.
     ///
     /// @param outcome the last event; [Done] if the change succeeded
     public record End(Event outcome) implements Effect {}
@@ -70,11 +82,12 @@ public final class MembershipChange implements Actor<MembershipChange.Event, Mem
         this.node = node;
     }
 
-    /// Adds a member, and removes earlier memberships of its node.
+    /// Creates a change that adds a Raft member, after removing earlier memberships of the same node.
     public static MembershipChange forAddition(MemberId joiner) {
         return new MembershipChange(Optional.of(joiner), joiner.node());
     }
 
+    /// Creates a change that removes all current Raft memberships of a node.
     public static MembershipChange forRemoval(Id<Node> node) {
         return new MembershipChange(Optional.empty(), node);
     }
@@ -84,7 +97,7 @@ public final class MembershipChange implements Actor<MembershipChange.Event, Mem
         return Optional.empty();
     }
 
-    /// The first event, a [MembersListed], starts the time limit.
+    /// Returns the next action of the change. The first event, a [MembersListed], starts the timeout.
     @Override
     public List<Effect> on(Event event, Instant now) {
         deadline = deadline.equals(Instant.MAX) ? now.plus(TIMEOUT) : deadline;
@@ -99,6 +112,7 @@ public final class MembershipChange implements Actor<MembershipChange.Event, Mem
                 });
     }
 
+    /// Requests the next single change of the member list, or finishes if the goal is reached or impossible.
     private Effect onMembersListed(List<MemberId> members) {
         List<MemberId> ofNode =
                 members.stream().filter(member -> member.node().equals(node)).toList();

@@ -5,10 +5,10 @@ import io.panal.core.model.Node;
 import java.time.Instant;
 import java.util.Optional;
 
-/// What a node observes about its membership at one moment.
+/// A snapshot of everything that affects a node's swarm membership, as input to [NodeReconciler].
 ///
-/// @param orders the last orders since the daemon's start
-/// @param newestGeneration the highest that another manager has proven; 0 if none has
+/// @param orders the leader's last membership orders since the daemon's start
+/// @param newestGeneration the highest Raft log generation that another manager has proven; 0 if none
 public record NodeFacts(
         Optional<Membership.Orders> orders,
         long newestGeneration,
@@ -17,33 +17,35 @@ public record NodeFacts(
         Keys keys,
         Disk disk,
         Member member) {
-    /// The agent's session with the leader.
+    /// The state of the agent's session with the leader.
     public enum Session {
         /// The agent does not run yet.
         STOPPED,
-        /// It has been without one for a few seconds, or the leader is looking for another host with this identity.
+        /// The agent has been without a session for only a few seconds, or the leader is checking for another
+        /// host with this node's identity.
         SEEKING,
         OPEN,
         LOST,
-        /// The leader has found another host with this identity.
+        /// The leader has rejected the session, because another host has this node's identity.
         REFUSED
     }
 
-    /// Whether the host still has the address that the node has stored.
+    /// Indicates whether the host still has the IP address that the node has stored.
     public enum Address {
         SAME,
-        /// No, and the node may choose another.
+        /// The host has lost the stored address, and the node may choose a new address.
         CHANGED,
-        /// No, and the user has named it, or the host has no other.
+        /// The host has lost the stored address, and either the user has specified that address or the host
+        /// has no alternative.
         GONE
     }
 
-    /// The node's certificate and its keys.
+    /// The state of the node's certificate and keys.
     ///
-    /// @param isOutdated whether the orders name another issuer, or the key was on disk before autolock
-    /// @param hasOldRoots whether the orders name other roots
+    /// @param isOutdated whether the leader's orders name another issuer, or the key was on disk before autolock
+    /// @param hasOldRoots whether the orders name other root certificates
     /// @param isLocked whether an unlock key encrypts the files
-    /// @param canIssue whether the open log has the swarm's authority
+    /// @param canIssue whether the open Raft log contains the swarm's CA
     public record Keys(
             Node.Role role,
             Validity validity,
@@ -52,34 +54,40 @@ public record NodeFacts(
             boolean isLocked,
             boolean canIssue) {}
 
+    /// The validity period of a node's certificate, and the time at which renewal is due.
     public record Validity(Instant begin, Instant renewAt, Instant end) {
+        /// Returns whether the certificate is valid at `time`; both ends of the period are inclusive.
         public boolean includes(Instant time) {
             return !time.isBefore(begin) && !time.isAfter(end);
         }
     }
 
-    /// @param isStoredAsManager the role in the file `seat`
-    /// @param isSeatOld whether that file lacks addresses that the node has learned
+    /// The state of the node's membership files and Raft log on disk.
+    ///
+    /// @param isStoredAsManager whether the file `seat` records the manager role
+    /// @param isSeatOld whether that file lacks manager addresses that the node has learned
     /// @param hasLog whether the log's directory exists
-    /// @param log empty also if its name cannot be read
+    /// @param log the log's id; empty if there is no log or the id cannot be read
     /// @param hasRoom whether there is enough free space to open a log
     public record Disk(
             boolean isStoredAsManager, boolean isSeatOld, boolean hasLog, Optional<Membership.LogId> log, boolean hasRoom) {}
 
-    /// The running member of the log.
+    /// The state of this node's local Raft member.
     public enum Member {
         CLOSED,
-        /// It runs, and its log does not list it.
+        /// The Raft member is running, but is not on the member list of the local log.
         UNLISTED,
-        /// It runs, and its log lists it.
+        /// The Raft member is running, and is on the member list of the local log.
         LISTED,
-        /// It has noticed that it is no longer listed.
+        /// The Raft member has detected its removal from the member list.
         REMOVED,
         FULL_DISK,
         DAMAGED,
-        /// It could not start for another reason, such as a port in use.
+        /// The Raft member could not start for a reason other than a full disk or damage, such as a port in
+        /// use.
         FAILED;
 
+        /// Returns whether the local Raft member is running, whether or not on the member list.
         public boolean isRunning() {
             return this == UNLISTED || this == LISTED;
         }

@@ -15,14 +15,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// The node's half of membership: compares orders, certificate, address, files and the running member, and names
-/// the next step. It remembers nothing, so a start after a crash is no special case.
+/// Reconciles swarm membership on the node's side: compares the leader's orders with the certificate, address,
+/// files and Raft member, and returns the next step.
+///
+/// The reconciler is stateless, so a start after a crash is no special case.
 public final class NodeReconciler {
     private final NodeFacts facts;
     private final NodeFacts.Disk disk;
     private final NodeFacts.Keys keys;
 
-    /// The orders, without those of a swarm that this node's log has replaced.
+    /// The leader's membership orders; empty also if the orders come from an older generation of the swarm than
+    /// this node's Raft log.
     private final Optional<Membership.Orders> orders;
 
     private NodeReconciler(NodeFacts facts) {
@@ -33,9 +36,11 @@ public final class NodeReconciler {
         orders = facts.orders().filter(received -> received.generation() >= generation);
     }
 
-    /// @param facts empty outside a swarm, and while the node's files are locked or unreadable
-    /// @param pausedSteps steps that must not run now, see [StepBackoff]; they hold up only what depends on them
-    /// @param now the host's clock, which may be wrong
+    /// Returns the most urgent membership step for the node, or the reason to wait.
+    ///
+    /// @param facts the observed state; empty outside a swarm, and while the node's files are locked or unreadable
+    /// @param pausedSteps the steps in backoff, which block only dependent steps; see [StepBackoff]
+    /// @param now the time on the host's clock, which may be wrong
     public static MembershipAction next(Intent intent, Optional<NodeFacts> facts, Set<Step> pausedSteps, Instant now) {
         Stream<NodeReconciler> reconciler = facts.map(NodeReconciler::new).stream();
         Stream<MembershipAction> needs = switch (intent) {
@@ -52,7 +57,8 @@ public final class NodeReconciler {
                 .orElse(Wait.NOTHING);
     }
 
-    /// Steps come first. Of the rest, a cause comes before what follows from it.
+    /// Returns the priority of an action, lowest first. Runnable steps come first; among the rest, a cause
+    /// precedes its consequences.
     private static int rank(MembershipAction need) {
         return switch (need) {
             case Step _ -> 0;
@@ -64,10 +70,12 @@ public final class NodeReconciler {
         };
     }
 
+    /// Returns `step` if the Raft member is running, and otherwise the step that opens the log.
     private Step openLogBefore(Step step) {
         return facts.member().isRunning() ? step : Step.OPEN_LOG;
     }
 
+    /// Returns the action that each aspect of membership requires, in order of precedence.
     private Stream<MembershipAction> requiredActions(Instant now) {
         if (facts.session() == Session.REFUSED) {
             return Stream.of(Step.STAY_OUT);
@@ -78,7 +86,10 @@ public final class NodeReconciler {
         return Stream.of(reconcileAddress(), reconcileSeatFile(), reconcileKeyLock(), disk.hasLog() ? reconcileExistingLog() : reconcileMissingLog(), reconcileSession(), reconcileCertificate(now));
     }
 
-    /// If no leader answers, the others may need this vote to elect one.
+    /// Returns whether the Raft log must stay closed because the host's address has changed, which may indicate a
+    /// cloned disk.
+    ///
+    /// Returns false if no leader responds, because the other managers may need this vote to elect a leader.
     private boolean mayBeClone() {
         return facts.address() != Address.SAME
                 && disk.hasLog()
@@ -103,13 +114,17 @@ public final class NodeReconciler {
         };
     }
 
-    /// Without orders, the file is the only sign that a manager has lost its log.
+    /// Returns the step that rewrites the file `seat` if the stored role or manager addresses are outdated.
+    ///
+    /// The file is left alone without orders, being then the only sign that a manager has lost the Raft log.
     private MembershipAction reconcileSeatFile() {
         return orders.isPresent() && (disk.isStoredAsManager() != disk.hasLog() || disk.isSeatOld())
                 ? Step.STORE_SEAT
                 : Wait.NOTHING;
     }
 
+    /// Returns the step that removes autolock encryption from the keys, once the node is a worker without a Raft
+    /// log.
     private MembershipAction reconcileKeyLock() {
         return keys.isLocked() && !disk.hasLog() && isInPhase(Phase.WORKER) ? Step.UNLOCK_KEYS : Wait.NOTHING;
     }
@@ -141,11 +156,15 @@ public final class NodeReconciler {
         return keys.role() == Node.Role.WORKER ? closeLogBefore(Wait.DISMISSAL) : reconcileRaftMember();
     }
 
+    /// Returns `next` if the Raft member is closed, and otherwise the step that closes the log.
     private MembershipAction closeLogBefore(MembershipAction next) {
         return facts.member() == Member.CLOSED ? next : Step.CLOSE_LOG;
     }
 
-    /// A log runs until it is dismissed, whatever the phase: its own removal may need its vote.
+    /// Returns the action that gets the local Raft member running and, if ordered, voting.
+    ///
+    /// A member runs in every phase until dismissed by the leader, because the removal may need the member's own
+    /// vote.
     private MembershipAction reconcileRaftMember() {
         if (facts.member().isRunning() && isInPhase(Phase.LEAVING, Phase.WORKER)) {
             return Wait.DISMISSAL;
@@ -162,7 +181,7 @@ public final class NodeReconciler {
 
     private MembershipAction reconcileCertificate(Instant now) {
         if (!keys.validity().includes(now)) {
-            // No manager accepts it, whether it has expired or comes from a clock that was ahead.
+            // No manager accepts the certificate, whether expired or issued by a clock that was ahead.
             return keys.canIssue() ? Step.ISSUE_CERTIFICATE : Wait.TOKEN;
         }
         Node.Role desired = desiredRole();
@@ -177,7 +196,8 @@ public final class NodeReconciler {
                 : Step.RENEW_CERTIFICATE;
     }
 
-    /// A worker's certificate would silence the log.
+    /// Returns the role that the node's certificate should have. A demoted node keeps the current role while a
+    /// Raft log exists, because a worker certificate would cut the Raft member off.
     private Node.Role desiredRole() {
         if (shouldBeVoter()) {
             return Node.Role.MANAGER;

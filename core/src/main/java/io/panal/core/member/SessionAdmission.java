@@ -13,14 +13,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Gives a node's session to one host at a time, because a cloned disk has the same certificate.
+/// Grants a node's session to only one host at a time, because a cloned disk has the same certificate.
 ///
-/// A host that has rebooted looks like a second one too. So the newcomer waits until the first host is heard again,
-/// or has gone. Not thread-safe; its time must be monotonic.
+/// A host that has rebooted also looks like a second host. So the new host waits until the first host either sends
+/// another heartbeat or is gone. Not thread-safe; the times passed in must be monotonic.
 public final class SessionAdmission {
-    /// A dead host's last messages may still be on their way for so long.
+    /// The time for which a dead host's last messages may still be in transit.
     private static final Duration TRANSIT_TIME = Duration.ofSeconds(2);
 
+    /// The host that currently holds a node's session, with the time of the last heartbeat.
     private record Holder(String host, String session, Instant lastHeartbeatAt) {}
 
     private static final int WAITING_HOSTS_MAX = 100;
@@ -28,16 +29,20 @@ public final class SessionAdmission {
     private final Id<Node> self;
     private final Map<Id<Node>, Holder> holders = new TreeMap<>();
 
-    /// When each waiting host of a node first asked.
+    /// The time of each waiting host's first session request, by node and host.
     private final Map<Id<Node>, Map<String, Instant>> waitingHosts = new TreeMap<>();
 
+    /// Creates the leader's session registry, with no sessions.
+    ///
     /// @param self the leader's node
     public SessionAdmission(Id<Node> self) {
         this.self = self;
     }
 
-    /// @param node the node as the state has it
-    /// @return empty if the host gets the session
+    /// Grants the session to the connecting host, unless another host holds or may hold the node's identity.
+    ///
+    /// @param node the node from the cluster state
+    /// @return the rejection to send; empty if the host gets the session
     public Optional<Downward.Taken> onSessionOpened(Node node, String session, Upward.Hello hello, Instant now) {
         String host = hello.report().map(Membership.Report::host).orElse("");
         Holder holder = holders.get(node.id());
@@ -55,7 +60,11 @@ public final class SessionAdmission {
                 node.status().addr(), holder != null && holder.lastHeartbeatAt().isAfter(since.plus(TRANSIT_TIME))));
     }
 
-    /// While the first host's daemon restarts, or looks for a new leader, its containers run without a session.
+    /// Returns whether a node without a session may still be alive on a different host, which shares no address
+    /// with the connecting host.
+    ///
+    /// While the first host's daemon restarts or searches for a new leader, the containers there run without a
+    /// session.
     private boolean mayRunElsewhere(Node node, String host, Upward.Hello hello) {
         String previousHost = node.membership().report().map(Membership.Report::host).orElse("");
         List<String> previousAddresses = node.description().stream()
@@ -69,17 +78,19 @@ public final class SessionAdmission {
                 && Collections.disjoint(previousAddresses, hello.description().hostAddresses());
     }
 
-    /// A node that has never connected has no host.
+    /// Returns whether both host ids are set and differ. A node that has never connected has an empty host id.
     private static boolean areDifferentHosts(String host, String other) {
         return !host.isEmpty() && !other.isEmpty() && !host.equals(other);
     }
 
+    /// Records the time of a heartbeat, if `session` is the node's current session.
     public void onHeartbeat(Id<Node> node, String session, Instant now) {
         holders.computeIfPresent(
                 node,
                 (_, holder) -> holder.session().equals(session) ? new Holder(holder.host(), session, now) : holder);
     }
 
+    /// Releases the node's identity for other hosts, if `session` is the node's current session.
     public void onSessionClosed(Id<Node> node, String session) {
         holders.computeIfPresent(node, (_, holder) -> holder.session().equals(session) ? null : holder);
     }

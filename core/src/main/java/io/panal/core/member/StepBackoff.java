@@ -10,18 +10,23 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Keeps a node from repeating a step at once, and remembers why it has failed. Its time must be monotonic.
+/// Tracks the retry delay and the last failure of each membership step of a node. The times passed in must be
+/// monotonic.
 public final class StepBackoff {
-    /// Most failures end sooner, and are not worth a write to the swarm's state.
+    /// The time for which a step must keep failing before the failure is reported. Most failures end sooner, and
+    /// are not worth a write to the cluster state.
     private static final Duration REPORT_DELAY = Duration.ofSeconds(3);
 
+    /// The latest error of a step, with the time of the first of the consecutive failures.
     private record Failure(String reason, Instant since) {}
 
     private final Map<Step, Instant> pausedUntil = new EnumMap<>(Step.class);
     private final Map<Step, Failure> failures = new EnumMap<>(Step.class);
     private Optional<Membership.Orders> orders = Optional.empty();
 
-    /// @param latest new orders end all pauses
+    /// Returns the steps whose retry delay has not elapsed yet.
+    ///
+    /// @param latest the leader's latest orders; changed orders clear all delays and failures
     public Set<Step> pausedSteps(Optional<Membership.Orders> latest, Instant now) {
         if (!latest.equals(orders)) {
             orders = latest;
@@ -31,17 +36,21 @@ public final class StepBackoff {
         return new TreeSet<>(pausedUntil.keySet());
     }
 
+    /// Discards all retry delays and recorded failures.
     public void clear() {
         pausedUntil.clear();
         failures.clear();
     }
 
+    /// Clears the step's failure, and starts the delay that the step has after a success.
     public void recordSuccess(Step step, Instant now) {
         pausedUntil.put(step, now.plus(step.retryDelay(false)));
         failures.remove(step);
     }
 
-    /// @return whether the reason is new
+    /// Records why a step has failed, and starts the retry delay.
+    ///
+    /// @return whether the reason differs from the previous reason
     public boolean recordFailure(Step step, String reason, Instant now) {
         pausedUntil.put(step, now.plus(step.retryDelay(true)));
         Failure previous = failures.get(step);
@@ -49,7 +58,7 @@ public final class StepBackoff {
         return previous == null || !previous.reason().equals(reason);
     }
 
-    /// Why a step keeps failing, for a user; empty if it does not.
+    /// Returns a message for the user if the step has been failing for at least three seconds; empty otherwise.
     public Optional<String> lastingFailure(Step step, Instant now) {
         return Optional.ofNullable(failures.get(step))
                 .filter(failure -> !failure.since().plus(REPORT_DELAY).isAfter(now))

@@ -8,25 +8,30 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// What a node says about [moving addresses][MovingAddress]. It may be hostile, so its lists and texts are cut.
+/// A node's status report on the floating IPs that keepalived manages; see [MovingAddress]. The node is untrusted,
+/// so lists and strings are truncated.
 ///
-/// @param interfaces the host's other addresses, each with its prefix length
-/// @param states one for each address for which the node runs keepalived, or should
+/// @param interfaces the host's other addresses, in CIDR notation
+/// @param states the state of each address for which the node runs or should run keepalived
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 public record AddressReport(List<String> interfaces, List<State> states) {
     public static final AddressReport NONE = new AddressReport(List.of(), List.of());
 
-    /// The first release that reports blocked ports and conflicts.
+    /// The first Panal release that reports blocked ports and address conflicts.
     public static final String REACHABILITY_RELEASE = "0.3.1";
 
     private static final int INTERFACES_MAX = 64;
     private static final int ADDRESS_CHARACTERS_MAX = 43;
     private static final int ERROR_CHARACTERS_MAX = 300;
 
-    /// @param heldSince empty unless an interface has the address
-    /// @param isReady whether it holds the address and its hook is accepted, or hears a holder and could follow it
-    /// @param error why it is not ready; empty if it is only starting
-    /// @param conflictingMac the MAC of another host that has the address while this node holds it
+    /// The status of a moving address (a floating IP) on the reporting node.
+    ///
+    /// @param heldSince the time since which an interface has had the address; empty if no interface has the
+    ///     address
+    /// @param isReady whether the node holds the address and the hook is accepted, or receives a holder's
+    ///     announcements and could take over
+    /// @param error the reason why the node is not ready; empty if the node is only starting
+    /// @param conflictingMac the MAC of another host that uses the address while this node is the holder
     public record State(
             String address,
             Optional<Instant> heldSince,
@@ -38,6 +43,7 @@ public record AddressReport(List<String> interfaces, List<State> states) {
 
             @JsonInclude(JsonInclude.Include.NON_EMPTY) @Since(REACHABILITY_RELEASE)
             Optional<String> conflictingMac) {
+        /// Creates a status without blocked ports or an address conflict.
         public State(String address, Optional<Instant> heldSince, boolean isReady, String error) {
             this(address, heldSince, isReady, error, List.of(), Optional.empty());
         }
@@ -49,14 +55,19 @@ public record AddressReport(List<String> interfaces, List<State> states) {
             error = Printable.line(error, ERROR_CHARACTERS_MAX).replace('`', '"');
         }
 
+        /// Returns whether the node's firewall blocks `port` for clients of the address.
         public boolean blocks(int port) {
             return blockedPorts.stream().anyMatch(blocked -> blocked.port() == port);
         }
 
+        /// Returns a message that names the MAC of another host with the same address; empty if there is no
+        /// conflict.
         public Optional<String> describeConflict() {
             return conflictingMac.map(mac -> "another host, with the MAC %s, has it too".formatted(mac));
         }
 
+        /// Returns a copy for older releases, in which a blocked HTTPS port or an address conflict appears
+        /// only as the error text.
         private State withFindingsAsError() {
             Optional<String> finding = blockedPorts.stream()
                     .filter(BlockedPort::isHttps)
@@ -67,9 +78,9 @@ public record AddressReport(List<String> interfaces, List<State> states) {
         }
     }
 
-    /// A port of the proxy that the node's firewall closes to all clients of the address.
+    /// A proxy port that the node's firewall blocks for all clients of a moving address.
     ///
-    /// @param chain names the chain and its table for users
+    /// @param chain the blocking firewall chain and table, as text for users
     public record BlockedPort(int port, String chain) {
         public static final int HTTP = 80;
         public static final int HTTPS = 443;
@@ -78,10 +89,12 @@ public record AddressReport(List<String> interfaces, List<State> states) {
             chain = Printable.line(chain, ERROR_CHARACTERS_MAX).replace('`', '"');
         }
 
+        /// Returns whether the blocked port is 443.
         public boolean isHttps() {
             return port == HTTPS;
         }
 
+        /// Returns a message for users that names the firewall chain and the blocked port.
         public String describe() {
             return "the firewall's %s blocks port %d".formatted(chain, port);
         }
@@ -95,16 +108,18 @@ public record AddressReport(List<String> interfaces, List<State> states) {
         states = List.copyOf(states).stream().limit(MovingAddress.COUNT_MAX).toList();
     }
 
-    /// The addresses of the interfaces, without prefix lengths.
+    /// Returns the IP addresses of the host's interfaces, without prefix lengths.
     public Stream<String> hosts() {
         return interfaces.stream().map(text -> text.substring(0, text.indexOf('/')));
     }
 
+    /// Returns the node's status for a moving address; empty if the report lacks the address.
     public Optional<State> stateOf(String address) {
         return states.stream().filter(state -> state.address().equals(address)).findFirst();
     }
 
-    /// Returns the report in a form that releases before [#REACHABILITY_RELEASE] can store.
+    /// Returns a copy that releases before [#REACHABILITY_RELEASE] can store, with blocked ports and conflicts
+    /// reduced to error texts.
     public AddressReport withFindingsAsErrors() {
         return new AddressReport(
                 interfaces, states.stream().map(State::withFindingsAsError).toList());

@@ -2,14 +2,16 @@ package io.panal.core.model;
 
 import java.time.Duration;
 
-/// The form of the messages that a receiver of alerts gets.
+/// The payload format of the messages sent to an alert receiver.
 public enum AlertFormat {
     JSON,
     SLACK,
     ALERTMANAGER,
-    /// No problems, but a regular request while the swarm has a leader that works.
+    /// A heartbeat request that lists no problems, sent regularly while the swarm has a working leader.
     PING;
 
+    /// Returns the default period of an alert receiver with this format: 60 seconds for pings, and otherwise 30
+    /// seconds.
     public Duration defaultPeriod() {
         return Duration.ofSeconds(this == PING ? 60 : 30);
     }

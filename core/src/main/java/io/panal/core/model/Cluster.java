@@ -13,11 +13,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// The swarm itself. The state contains exactly one such object.
+/// The swarm-wide settings, CA and keys. The cluster state contains exactly one such object.
 ///
-/// @param authority the root certificate, its key, and the tokens with which nodes join
-/// @param addressing fixed at `swarm init`
-/// @param unlockKey needed by a restarted manager to read its keys; empty if autolock is off
+/// @param authority the root CA certificate, the CA key, and the join tokens
+/// @param addressing the address pools and the data path port, fixed at `swarm init`
+/// @param unlockKey the key that a restarted manager needs to decrypt the keys on disk; empty if autolock is off
 public record Cluster(
         Id<Cluster> id,
         Meta meta,
@@ -28,7 +28,7 @@ public record Cluster(
         SwarmBackupState backups,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<MovingAddress> movingAddresses)
         implements Stored<Cluster> {
-    /// Release 0.2.0 has labels in place of `backups`.
+    /// Moves the backup state out of the spec's labels, which release 0.2.0 uses in place of `backups`.
     public Cluster {
         Map<String, String> labels = new TreeMap<>(spec.labels());
         backups = Objects.requireNonNullElse(backups, SwarmBackupState.NONE).extractLegacyLabels(labels);
@@ -36,6 +36,7 @@ public record Cluster(
         movingAddresses = List.copyOf(movingAddresses);
     }
 
+    /// Creates a cluster without backup state or moving addresses.
     public Cluster(
             Id<Cluster> id,
             Meta meta,
@@ -46,29 +47,36 @@ public record Cluster(
         this(id, meta, spec, rootCa, addressing, unlockKey, SwarmBackupState.NONE, List.of());
     }
 
-    /// What the log and snapshots get in place of `spec`.
+    /// Returns the spec as serialized to the Raft log and snapshots, with the compatibility labels of the backup
+    /// state added.
     @JsonProperty("Spec")
     ClusterSpec storedSpec() {
         return backups.addAuthorLabel(spec);
     }
 
+    /// Returns a copy with another state of the swarm's backups.
     public Cluster withBackups(SwarmBackupState next) {
         return new Cluster(id, meta, spec, authority, addressing, unlockKey, next, movingAddresses);
     }
 
+    /// Returns a copy with another list of moving addresses (floating IPs).
     public Cluster withMovingAddresses(List<MovingAddress> next) {
         return new Cluster(id, meta, spec, authority, addressing, unlockKey, backups, next);
     }
 
+    /// Returns a copy with other user settings, as after `docker swarm update`.
     public Cluster withSpec(ClusterSpec next) {
         return new Cluster(id, meta, next, authority, addressing, unlockKey, backups, movingAddresses);
     }
 
+    /// Returns a copy with another state of the root CA and join tokens.
     public Cluster withRootCa(RootCa next) {
         return new Cluster(id, meta, spec, next, addressing, unlockKey, backups, movingAddresses);
     }
 
-    /// Ends the change to the next root, and forgets the external CAs of the former one.
+    /// Returns a copy that uses the next root CA, without the external CAs of the previous root.
+    ///
+    /// @throws IllegalStateException if no rotation is in progress
     public Cluster completeCaRotation() {
         RootCa next = authority.completeRotation();
         List<ExternalCa> kept = spec.caConfig().externalCas().stream()
@@ -77,6 +85,7 @@ public record Cluster(
         return withRootCa(next).withSpec(spec.withExternalCas(kept));
     }
 
+    /// Returns a copy with another autolock key; an empty key turns autolock off.
     public Cluster withUnlockKey(Optional<String> key) {
         return new Cluster(id, meta, spec, authority, addressing, key, backups, movingAddresses);
     }
@@ -86,11 +95,14 @@ public record Cluster(
         return new Cluster(id, stamp, spec, authority, addressing, unlockKey, backups, movingAddresses);
     }
 
-    /// @param caCertificate PEM; the root certificate that every node trusts
-    /// @param caKey PEM; never shown by the API; empty if only an external CA has it
+    /// The swarm's root CA, with the join tokens and any CA rotation in progress.
+    ///
+    /// @param caCertificate the PEM of the root certificate that every node trusts
+    /// @param caKey the PEM of the root's key, never shown by the API; empty if only an external CA has the key
     /// @param tlsInfo the TLS details of this root certificate
     /// @param rotation the change to another root certificate; empty if none is in progress
-    /// @param generationKey PEM of a certificate and key that sign the log's generations if `caKey` is empty
+    /// @param generationKey the PEM of a certificate and key that sign the Raft log's generations if `caKey` is
+    ///     empty
     public record RootCa(
             String caCertificate,
             String caKey,
@@ -99,9 +111,11 @@ public record Cluster(
             Optional<Rotation> rotation,
             String generationKey) {
 
-        /// Starts a change to another root certificate, which signs all new certificates from now on.
-        /// Cancels an
-        /// earlier change. A change to the present root only gives its key to the swarm, or takes it away.
+        /// Returns a copy that is rotating to another root certificate, which signs all new certificates from
+        /// now on.
+        ///
+        /// Cancels an earlier rotation. A rotation to the current root only adds or removes the swarm's copy
+        /// of the CA key.
         public RootCa startRotation(Rotation next) {
             boolean isBack = next.caCertificate().equals(caCertificate);
             return isBack
@@ -110,7 +124,10 @@ public record Cluster(
                     : new RootCa(caCertificate, caKey, joinTokens, tlsInfo, Optional.of(next), generationKey);
         }
 
-        /// Ends the change, after every node has received a certificate signed by the next root.
+        /// Returns the CA with the next root as the current root. Called after every node has received a
+        /// certificate signed by the next root.
+        ///
+        /// @throws IllegalStateException if no rotation is in progress
         public RootCa completeRotation() {
             Rotation next = rotation.orElseThrow(() -> new IllegalStateException("no rotation is under way"));
             return new RootCa(
@@ -122,32 +139,35 @@ public record Cluster(
                     next.generationKey());
         }
 
+        /// Returns a copy with other tokens for `docker swarm join`.
         public RootCa withJoinTokens(JoinTokens tokens) {
             return new RootCa(caCertificate, caKey, tokens, tlsInfo, rotation, generationKey);
         }
 
-        /// PEM of the root that signs new certificates.
+        /// Returns the PEM of the root that signs new certificates, which is the next root during a rotation.
         public String signingRoot() {
             return rotation.map(Rotation::caCertificate).orElse(caCertificate);
         }
 
-        /// Whether the swarm has the key of [#signingRoot].
+        /// Returns whether the swarm has the private key of [#signingRoot], and so can sign without an
+        /// external CA.
         public boolean hasSigningKey() {
             return !rotation.map(Rotation::caKey).orElse(caKey).isEmpty();
         }
 
-        /// What the nodes' certificates should show: the present root, and the issuer that signs now.
+        /// Returns the TLS details that every node should report: the current trust root, and the issuer that
+        /// signs now.
         public Node.TlsInfo desiredTlsInfo() {
             Node.TlsInfo signer = rotation.map(Rotation::tlsInfo).orElse(tlsInfo);
             return new Node.TlsInfo(tlsInfo.trustRoot(), signer.certIssuerSubject(), signer.certIssuerPublicKey());
         }
     }
 
-    /// A change to the next root certificate.
+    /// A root CA rotation in progress, with the next root certificate and key.
     ///
-    /// @param crossSigned PEM; the next root certificate, signed by the present one, so that nodes which trust
-    ///     only the present one accept it
-    /// @param joinTokens tokens that contain the digest of the next root certificate
+    /// @param crossSigned the PEM of the next root certificate signed by the current root, for nodes that trust
+    ///     only the current root
+    /// @param joinTokens the tokens that contain the digest of the next root certificate
     public record Rotation(
             String caCertificate,
             String caKey,
@@ -156,10 +176,13 @@ public record Cluster(
             Node.TlsInfo tlsInfo,
             String generationKey) {}
 
+    /// The secret tokens that `docker swarm join` needs for each role.
     public record JoinTokens(String worker, String manager) {}
 
-    /// @param defaultAddrPool empty for [#DEFAULT_POOL]
-    /// @param subnetSize prefix length of each network's subnet
+    /// The swarm's address pools for overlay networks, and the UDP port for VXLAN traffic.
+    ///
+    /// @param defaultAddrPool the pools in CIDR notation; empty for [#DEFAULT_POOL]
+    /// @param subnetSize the prefix length of each network's subnet
     public record Addressing(List<String> defaultAddrPool, int subnetSize, int dataPathPort) {
         public static final String DEFAULT_POOL = "10.0.0.0/8";
 
@@ -168,7 +191,7 @@ public record Cluster(
         }
     }
 
-    /// The settings that a user may change (Engine API, SwarmSpec).
+    /// The swarm settings that a user may change (Engine API, SwarmSpec).
     @JsonInclude(Include.NON_EMPTY)
     public record ClusterSpec(
             @JsonInclude(Include.ALWAYS) String name,
@@ -193,38 +216,43 @@ public record Cluster(
                 new TaskDefaults(Optional.empty()),
                 new EncryptionConfig(false));
 
-        /// The label with the id of the node that stores the images of the swarm's own registry.
+        /// The key of the swarm label that holds the id of the node storing the images of the built-in
+        /// registry.
         public static final String REGISTRY = "panal.registry";
 
-        /// The port of that registry at 127.0.0.1 on every node.
+        /// The port of the swarm's built-in registry at 127.0.0.1 on every node.
         public static final int REGISTRY_PORT = 5000;
 
         public ClusterSpec {
             labels = Labels.of(labels, LabelPlace.SWARM);
         }
 
+        /// Returns a copy with another list of external CAs that sign node certificates.
         public ClusterSpec withExternalCas(List<ExternalCa> externals) {
             var next = new CaConfig(caConfig.nodeCertExpiry(), externals, caConfig.forceRotate());
             return new ClusterSpec(name, labels, orchestration, raft, dispatcher, next, taskDefaults, encryptionConfig);
         }
 
+        /// Returns a copy with all swarm labels replaced.
         public ClusterSpec withLabels(Map<String, String> next) {
             return new ClusterSpec(
                     name, next, orchestration, raft, dispatcher, caConfig, taskDefaults, encryptionConfig);
         }
 
-        /// The names of the [ServiceHostOptions] that services may use; empty unless an administrator has
-        /// allowed some.
+        /// Returns the names of the host privileges that services may use; see [ServiceHostOptions]. Empty
+        /// unless an administrator has allowed some.
         public NavigableSet<String> allowedHostAccess() {
             return allowedHostAccess(labels);
         }
 
-        /// The same from a swarm's labels.
+        /// Returns the names of the host privileges that a swarm's labels allow services to use; see
+        /// [ServiceHostOptions].
         public static NavigableSet<String> allowedHostAccess(Map<String, String> labels) {
             return new TreeSet<>(Settings.of(labels, LabelPlace.SWARM).value(Label.ALLOW));
         }
 
-        /// The node that stores the registry's images; empty if the swarm has no registry of its own.
+        /// Returns the node that stores the images of the built-in registry; empty if the swarm has no such
+        /// registry.
         public Optional<Id<Node>> registryNode() {
             return Optional.ofNullable(labels.get(REGISTRY))
                     .filter(id -> !id.isEmpty())
@@ -232,12 +260,15 @@ public record Cluster(
         }
     }
 
-    /// @param taskHistoryRetentionLimit the number of tasks to keep in a slot, including the current one; 5 if
+    /// The swarm's setting for task history (`--task-history-limit`).
+    ///
+    /// @param taskHistoryRetentionLimit the number of tasks to keep in a slot, including the current task; 5 if
     ///     empty
     @JsonInclude(Include.NON_EMPTY)
     public record Orchestration(Optional<Long> taskHistoryRetentionLimit) {}
 
-    /// Docker's settings. The ticks are stored and shown, but have no effect: the log has its own timing.
+    /// Docker's Raft settings for snapshots and elections. The ticks are stored and shown, but have no effect:
+    /// Panal's Raft log has separate timing.
     public record Raft(
             @Unsigned long snapshotInterval,
             @Unsigned Optional<Long> keepOldSnapshots,
@@ -245,11 +276,15 @@ public record Cluster(
             int electionTick,
             int heartbeatTick) {}
 
-    /// @param heartbeatPeriod 5 s if empty
+    /// The swarm's setting for node heartbeats (`--dispatcher-heartbeat`).
+    ///
+    /// @param heartbeatPeriod the interval between a node's heartbeats; 5 s if empty
     @JsonInclude(Include.NON_EMPTY)
     public record Dispatcher(Optional<Duration> heartbeatPeriod) {}
 
-    /// @param nodeCertExpiry 90 days if empty
+    /// The swarm's settings for issuing node certificates (Engine API, CAConfig).
+    ///
+    /// @param nodeCertExpiry the lifetime of a node certificate; 90 days if empty
     @JsonInclude(Include.NON_EMPTY)
     public record CaConfig(
             Optional<Duration> nodeCertExpiry,
@@ -260,8 +295,10 @@ public record Cluster(
         }
     }
 
+    /// The swarm-wide default log driver, for tasks whose service names none.
     @JsonInclude(Include.NON_EMPTY)
     public record TaskDefaults(Optional<TaskSpec.LogDriver> logDriver) {}
 
+    /// The swarm's autolock setting, which makes a restarted manager require the unlock key.
     public record EncryptionConfig(boolean autoLockManagers) {}
 }

@@ -8,49 +8,50 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 
-/// Something that is wrong, with what to do about it. A node reports those that it observes; it may be hostile, so
-/// the texts are cut.
+/// A detected fault, with severity, cause and remedy. Nodes report conditions and are untrusted, so the strings
+/// are truncated.
 ///
-/// @param subject tells conditions of one kind apart, such as a container's name or a peer's id; may be empty
-/// @param cause one sentence without a full stop
-/// @param cure advice; a command in it stands between backticks
+/// @param subject the affected item, such as a container's name or a peer's id, which distinguishes conditions of
+///     the same kind; may be empty
+/// @param cause a single sentence without a full stop
+/// @param cure the remedy for the user, with any command between backticks
 public record Condition(Kind kind, String subject, Severity severity, Instant since, String cause, String cure) {
-    /// So many of one node are stored, the most severe ones first.
+    /// Limits the conditions stored for each node; the most severe are kept.
     public static final int PER_NODE_MAX = 20;
 
-    /// The subject of a disk or of processors for which the whole host waits, and so its daemon too.
+    /// The subject of a disk or CPU condition that stalls the whole host, including the daemon.
     public static final String STALL = "stall";
 
-    /// The subject of a disk that refuses all writes, although it has room.
+    /// The subject of the condition in which a disk rejects all writes despite free space.
     public static final String UNWRITABLE = "unwritable";
 
     private static final int SUBJECT_CHARACTERS_MAX = 200;
     private static final int TEXT_CHARACTERS_MAX = 1000;
 
-    /// What was checked. Causes come before what usually follows from them.
+    /// The category of health check that found a condition. Causes are listed before their typical consequences.
     ///
-    /// The comment of each constant is its entry in the manual, `docs/reference/problems.md`, which
+    /// The comment of each constant is the constant's entry in the manual, `docs/reference/problems.md`, which
     /// `panal doctor` points to; links are relative to that page.
     public enum Kind {
-        /// A part of the node's daemon stands still, or the daemon does not answer at all. New tasks avoid
-        /// the node.
+        /// A part of the node's daemon is stuck, or the daemon does not respond at all. New tasks avoid the
+        /// node.
         ///
-        /// Read `journalctl -u panal` on that node, and run `systemctl restart panal`. Containers keep
-        /// running meanwhile.
+        /// Read `journalctl -u panal` on that node, and run `systemctl restart panal`. Containers keep running
+        /// meanwhile.
         DAEMON,
-        /// containerd does not answer, a container's shim is stopped or has not reported the container's end,
-        /// or a task has been paused for a minute. While containerd does not answer, no container starts or
-        /// stops, and new tasks avoid the node.
+        /// containerd does not respond, a container's shim is stopped or has not reported the container's
+        /// exit, or a task has been paused for a minute. While containerd does not respond, no container
+        /// starts or stops, and new tasks avoid the node.
         ///
-        /// Run the command that the message names. If you kill containerd, the daemon starts another one, and
+        /// Run the command that the message names. If you kill containerd, the daemon restarts containerd, and
         /// containers keep running.
         ///
-        /// Or the [receiver of a log driver](services.md#log-drivers) has taken no line for 20 seconds, or
-        /// has missed lines in the last ten minutes. Start it, or correct its address.
+        /// Or the [receiver of a log driver](services.md#log-drivers) has accepted no line for 20 seconds, or
+        /// has missed lines in the last ten minutes. Start the receiver, or correct its address.
         ///
-        /// Or containers run unconfined although the kernel has AppArmor, because `apparmor_parser` has failed.
-        /// If it is not installed, that is only a note. Repair it and restart the daemon; the problem then
-        /// names the containers that you must create again.
+        /// Or containers run unconfined although the kernel has AppArmor, because `apparmor_parser` has
+        /// failed. If the parser is not installed, that is only a note. Repair the parser and restart the
+        /// daemon; the problem then names the containers that you must create again.
         RUNTIME,
         /// Less than 5 % of the space or of the inodes of the data root are free, or its disk is read-only.
         /// New tasks avoid the node below 64 MiB or 100 inodes. A manager with such a disk cannot vote.
@@ -69,13 +70,13 @@ public record Condition(Kind kind, String subject, Severity severity, Instant si
         /// Or the daemon has refused work in the last five minutes, because its lists or buffers did not fit
         /// into the heap. Reduce the work that the message names, or raise `PANAL_DAEMON_HEAP`.
         MEMORY,
-        /// At most 20 processes are left for containers. New tasks avoid the node.
+        /// At most 20 PIDs are left for containers. New tasks avoid the node.
         ///
         /// Find the container with `docker stats`, and give its service a limit with `--limit-pids`.
         ///
-        /// Or processor time has run out: for half a minute, containers have waited for a processor 90 % of
-        /// the time, or the machine has been held at its own limit. Busy processors alone are no problem.
-        /// The message names who uses them: limit that service with `--limit-cpu`, or add processors.
+        /// Or CPU time has run out: for half a minute, containers have waited for a CPU 90 % of the time, or
+        /// the machine has been throttled at its own limit. Busy CPUs alone are no problem. The message names
+        /// the service that uses the CPUs: limit that service with `--limit-cpu`, or add CPUs.
         PROCESSES,
         /// The host's clock is not synchronised, or differs from the leader's by 10 seconds. If most nodes
         /// differ, the message names the leader. Certificates and schedules depend on the clock.
@@ -87,16 +88,17 @@ public record Condition(Kind kind, String subject, Severity severity, Instant si
         /// Stop that program, or [give Panal another port](joining.md#ports-in-use). The node takes a
         /// published port within seconds after it becomes free.
         PORTS,
-        /// A firewall blocks Panal's packets, a subnet is taken, or the node forwards packets for strangers.
+        /// A firewall blocks Panal's packets, a subnet is already in use, or the node forwards packets for
+        /// untrusted hosts.
         ///
-        /// Run `panal doctor --fix` on that node. `panal network doctor` compares its kernel with what the
-        /// swarm wants.
+        /// Run `panal doctor --fix` on that node. `panal network doctor` compares the node's kernel with the
+        /// swarm's desired state.
         ///
-        /// Or the kernel's table of connections is 90 % full. Or none of the host's name servers answers,
-        /// although one has answered a task before, or tasks have been asking for outside names for 30
-        /// seconds. "No such name" is an answer. The message has the cure.
+        /// Or the kernel's conntrack table is 90 % full. Or none of the host's name servers responds, although
+        /// a server has responded to a task before, or tasks have been querying external names for 30 seconds.
+        /// "No such name" counts as a response. The message names the remedy.
         ///
-        /// Or a [moving address](addresses.md#problems) has no holder, several, or a single candidate.
+        /// Or a [moving address](addresses.md#problems) has no holder, several holders, or a single candidate.
         NETWORKS,
         /// The node is locked, a file of its swarm is damaged, or it reaches no leader.
         ///
@@ -114,97 +116,100 @@ public record Condition(Kind kind, String subject, Severity severity, Instant si
         /// Open [UDP port 4789](firewalls.md#ports-between-servers) between the nodes. If a node is behind
         /// NAT, [connect the nodes by WireGuard](../guides/wireguard.md).
         PEERS,
-        /// The swarm has no leader, so nobody can change it and no task is replaced. Or the leader is slow:
-        /// one of its turns takes 3 seconds, or a commit takes 5.
+        /// The swarm has no leader, so nobody can change the swarm and no task is replaced. Or the leader is
+        /// slow: a turn of its reconciliation loop takes 3 seconds, or a commit takes 5.
         ///
         /// Start the missing managers, or [restore the quorum](../guides/lost-quorum.md). If the leader is
-        /// slow, check its disk and its processor load.
+        /// slow, check its disk and CPU load.
         LEADER,
-        /// A node is down. The swarm has moved its tasks, except those that wait for a volume on it. A
-        /// drained worker that is off is only a note.
+        /// A node is down. The swarm has moved the node's tasks, except tasks that wait for a volume on that
+        /// node. A drained worker that is off is only a note.
         ///
         /// Start the node, or [recover from its loss](../guides/lost-node.md).
         NODES,
         /// A manager has not voted for 24 seconds, or a promotion or demotion has taken 25 seconds. Two
         /// managers are a note, because the loss of either stops the swarm.
         ///
-        /// Mend the cause that the message names. Until then the swarm survives fewer failures: see
+        /// Fix the cause that the message names. Until then the swarm survives fewer failures: see
         /// [Managers and quorum](../concepts/swarm.md#managers-and-quorum).
         QUORUM,
         /// The node of a pinned volume is down, drained or removed, or has lost the volume's files. Or a move
-        /// has failed in the last day, or has stood still for five minutes.
+        /// has failed in the last day, or has made no progress for five minutes.
         ///
         /// Bring the node back, [move the volume](../guides/move-a-volume.md), or
         /// [restore it on another node](../guides/lost-node.md).
         ///
-        /// Or a [standby](standby.md#problems) is missing, late or too costly, or has taken over.
+        /// Or a [standby](standby.md#problems) is missing, late or too costly, or a failover has happened.
         ///
-        /// Or another file system than the data root's, which a container mounts, does not answer. If the
-        /// container may write to it, it is also named when it is frozen, 95 % full or read-only.
+        /// Or a container mounts a file system, other than the data root's, that does not respond. A file
+        /// system that the container may write to is also reported when frozen, 95 % full or read-only.
         VOLUMES,
         /// HAProxy does not run on a node, a route has no certificate, or a task does not listen on the
         /// route's port. Or [a lasting share of its requests](routes.md#requests-and-failures) fails.
         ///
         /// Run `panal route ls`, and look its status up in [Route errors](routes.md#route-errors).
         ROUTES,
-        /// A service has had no ready task for 30 seconds, which is critical whatever the reason. Or it does
-        /// not run as you have ordered. Its tasks fail twice in a row within an hour each, once for lack of
-        /// memory, or for good; or they end twice with status 0 within ten minutes each. The first such end
-        /// is a note. A task finds no node for 10 seconds, has not started after five minutes, or does not
-        /// stop. A run of a scheduled job lasts beyond the next one's time. An update is paused, no node
-        /// suits a global service, or the load has needed more tasks than the service's maximum for 20
-        /// seconds.
+        /// A service has had no ready task for 30 seconds, which is critical whatever the reason. Or the
+        /// service does not run as specified. Its tasks fail twice in a row within an hour each, once for lack
+        /// of memory, or permanently; or the tasks exit twice with status 0 within ten minutes each. The first
+        /// such exit is a note. A task finds no node for 10 seconds, has not started after five minutes, or
+        /// does not stop. A run of a scheduled job lasts beyond the next run's start time. An update is
+        /// paused, no node suits a global service, or the load has needed more tasks than the service's
+        /// maximum for 20 seconds.
         ///
         /// These checks read ended tasks, so keep `--task-history-limit` at 3 or more. Below 2, each new task
-        /// begins the 30 seconds anew, and a restart delay above 5 seconds counts as meant, even after a
-        /// failure, unless the condition is `on-failure`.
+        /// restarts the 30 seconds, and a restart delay above 5 seconds counts as intended, even after a
+        /// failure, unless the restart condition is `on-failure`.
         ///
         /// Run `panal service why SERVICE`: see
         /// [Find out why a service does not run](../guides/troubleshoot.md).
         ///
-        /// A service whose update the swarm has rolled back is a warning until you deploy, update or scale
-        /// it again, or [return its stack](stacks.md#releases). A rollback that you have asked for is none.
+        /// A service whose update the swarm has rolled back is a warning until you deploy, update or scale the
+        /// service again, or [roll its stack back](stacks.md#releases). A rollback that you have requested is
+        /// no warning.
         ///
-        /// A [fence](fence.md) that a node has not confirmed is a warning. A task that its fence has ended
-        /// is a note for an hour, and so is a single writer to shared storage while it has no fence.
+        /// A [fence](fence.md) that a node has not confirmed is a warning. A task that its fence has stopped
+        /// is a note for an hour. A single writer to shared storage is a note while the writer has no fence.
         ///
-        /// Nodes also name a task that has listened on none of its published TCP ports for 30 seconds, and
-        /// one that its `--limit-cpu` holds back all the time. That is a note if it listens on no port.
+        /// Nodes also report a task that has listened on none of its published TCP ports for 30 seconds, and a
+        /// task that `--limit-cpu` throttles all the time. That is a note if the task listens on no port.
         SERVICES,
-        /// A stored `io.panal.*` label is unknown, misplaced or wrong, or two services give a volume labels that
-        /// contradict each other. An earlier release may have accepted it. The object's other labels still
-        /// count, but a service with a wrong label of routes has no route, and one with a wrong label of
-        /// scaling keeps its count.
+        /// A stored `io.panal.*` label is unknown, misplaced or invalid, or two services give a volume labels
+        /// that contradict each other. An earlier release may have accepted the label. The object's other
+        /// labels still apply, but a service with an invalid route label has no route, and a service with an
+        /// invalid scaling label keeps its replica count.
         ///
         /// Correct [the label](labels.md), and deploy again.
         LABELS,
         /// A backup has failed, is an hour late, has shrunk to a hundredth of its size, or has failed its
         /// check.
         ///
-        /// Mend the cause that the message names, then run `panal volume backup VOLUME` and
+        /// Fix the cause that the message names, then run `panal volume backup VOLUME` and
         /// `panal volume verify VOLUME`. A failed check stays a problem until a check succeeds.
         BACKUP,
-        /// A receiver of alerts does not get its messages.
+        /// Messages cannot be delivered to an alert receiver.
         ///
-        /// Check its address from each manager. The problem ends with the next message that arrives, such as
-        /// that of `panal alert test NAME`.
+        /// Check the receiver's address from each manager. The problem ends with the next message that
+        /// arrives, such as that of `panal alert test NAME`.
         ALERTS;
 
+        /// Returns the kind's lower-case name, as used in JSON.
         @JsonValue
         public String word() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
 
-    /// The worst first.
+    /// The urgency of a condition, ordered from most to least severe.
     public enum Severity {
-        /// Something does not work now.
+        /// A part of the swarm or a service does not work now.
         CRITICAL,
-        /// Somebody must look soon.
+        /// The condition needs an operator's attention soon.
         WARNING,
-        /// It may be meant so, or cannot be observed. It raises no alert.
+        /// The condition may be intended, or cannot be observed. A note raises no alert.
         NOTE;
 
+        /// Returns the severity's lower-case name, as used in JSON.
         @JsonValue
         public String word() {
             return name().toLowerCase(Locale.ROOT);
@@ -220,50 +225,56 @@ public record Condition(Kind kind, String subject, Severity severity, Instant si
         cure = Printable.line(cure, TEXT_CHARACTERS_MAX);
     }
 
-    /// Without subject and time, as are the next two.
+    /// Creates a critical condition, with no subject or start time yet.
     public static Condition critical(Kind kind, String cause, String remedy) {
         return new Condition(kind, "", Severity.CRITICAL, Instant.EPOCH, cause, remedy);
     }
 
+    /// Creates a condition of severity warning, with no subject or start time yet.
     public static Condition warning(Kind kind, String cause, String remedy) {
         return new Condition(kind, "", Severity.WARNING, Instant.EPOCH, cause, remedy);
     }
 
+    /// Creates an informational condition, with no subject or start time yet.
     public static Condition note(Kind kind, String cause, String remedy) {
         return new Condition(kind, "", Severity.NOTE, Instant.EPOCH, cause, remedy);
     }
 
+    /// Returns a copy that names the affected item, such as a container or a peer.
     public Condition withSubject(String next) {
         return new Condition(kind, next, severity, since, cause, cure);
     }
 
-    /// For what a node observes of a service's tasks. The leader lists it as that service's problem.
+    /// Returns a copy attributed to a service, for a fault that a node observes in the service's tasks. The leader
+    /// lists the condition as that service's problem.
     ///
-    /// @param aspect tells the conditions of one service apart
+    /// @param aspect a key that distinguishes the conditions of the same service
     public Condition aboutService(String name, String aspect) {
         return new Condition(Kind.SERVICES, name + "/" + aspect, severity, since, cause, cure);
     }
 
-    /// The name that [#aboutService] has set.
+    /// Returns the name of the affected service, as set by [#aboutService]; empty for other conditions.
     public Optional<String> service() {
         int slash = subject.indexOf('/');
         return kind == Kind.SERVICES && slash > 0 ? Optional.of(subject.substring(0, slash)) : Optional.empty();
     }
 
+    /// Returns a copy with the time at which the condition began.
     public Condition withSince(Instant next) {
         return new Condition(kind, subject, severity, next, cause, cure);
     }
 
+    /// Returns a copy with another description of the fault.
     public Condition withCause(String next) {
         return new Condition(kind, subject, severity, since, next, cure);
     }
 
-    /// A key that stays the same as long as the condition lasts, although its texts may change.
+    /// Returns `kind/subject`, which identifies the condition over time even if the texts change.
     public String key() {
         return kind.word() + (subject.isEmpty() ? "" : "/" + subject);
     }
 
-    /// Whether a new task would probably not work on a node with this condition.
+    /// Returns whether a new task would probably not work on a node with this condition.
     public boolean hindersTasks() {
         return severity == Severity.CRITICAL
                 && List.of(Kind.DAEMON, Kind.RUNTIME, Kind.DISK, Kind.MEMORY, Kind.PROCESSES, Kind.PEERS)

@@ -5,9 +5,11 @@ import io.panal.core.setting.LabelPlace;
 import java.util.Map;
 import java.util.Optional;
 
-/// A file for tasks whose content every user may read.
+/// A swarm config (`docker config`): a file for tasks, whose content every user may read.
 public record Config(Id<Config> id, Meta meta, ConfigSpec spec) implements Stored<Config> {
-    /// @param data base 64
+    /// The name, labels, content and template driver of a config (Engine API, ConfigSpec).
+    ///
+    /// @param data the content in Base64
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
     public record ConfigSpec(
             @JsonInclude(JsonInclude.Include.ALWAYS) String name,
@@ -19,11 +21,12 @@ public record Config(Id<Config> id, Meta meta, ConfigSpec spec) implements Store
         }
     }
 
+    /// Creates a config that the store has not yet given a version or timestamps.
     public static Config create(Id<Config> id, ConfigSpec spec) {
         return new Config(id, Meta.UNSTAMPED, spec);
     }
 
-    /// Changes the labels. The content never changes.
+    /// Returns a copy with other labels. The content of a config never changes.
     public Config withLabels(Map<String, String> labels) {
         return new Config(id, meta, new ConfigSpec(spec.name(), labels, spec.data(), spec.templating()));
     }

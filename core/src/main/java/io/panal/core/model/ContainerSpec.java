@@ -9,11 +9,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The container of a task (Engine API, ContainerSpec). The API returns it exactly as the client sent it.
+/// The container settings of a task (Engine API, ContainerSpec). The API returns the spec exactly as sent by the
+/// client.
 ///
-/// @param command replaces the image's entry point
-/// @param args replace the image's command
-/// @param stopGracePeriod between the stop signal and SIGKILL; 10 s if empty
+/// @param command the replacement for the image's entrypoint
+/// @param args the replacement for the image's command
+/// @param stopGracePeriod the time between the stop signal and SIGKILL; 10 s if empty
 @JsonInclude(Include.NON_EMPTY)
 public record ContainerSpec(
         String image,
@@ -63,12 +64,12 @@ public record ContainerSpec(
         ulimits = List.copyOf(ulimits);
     }
 
-    /// Whether these kernel parameters of a container switch IPv6 off on all of its interfaces.
+    /// Returns whether a container's sysctls disable IPv6 on all interfaces.
     public static boolean disablesIpv6(Map<String, String> sysctls) {
         return !sysctls.getOrDefault("net.ipv6.conf.all.disable_ipv6", "0").equals("0");
     }
 
-    /// The same container with other secrets and configs.
+    /// Returns a copy with the references to secrets and configs replaced.
     public ContainerSpec withSecretsAndConfigs(List<SecretReference> otherSecrets, List<ConfigReference> otherConfigs) {
         return new ContainerSpec(
                 image,
@@ -101,10 +102,13 @@ public record ContainerSpec(
                 oomScoreAdj);
     }
 
+    /// Returns the time between the stop signal and SIGKILL, which defaults to 10 seconds.
     public Duration grace() {
         return stopGracePeriod.orElse(DEFAULT_GRACE);
     }
 
+    /// The security options of a task's container: credential spec, SELinux, seccomp, AppArmor and
+    /// `no-new-privileges`.
     @JsonInclude(Include.NON_EMPTY)
     public record Privileges(
             Optional<Map<String, String>> credentialSpec,
@@ -112,16 +116,21 @@ public record ContainerSpec(
             Optional<Profile> seccomp,
             Optional<Profile> appArmor,
             @JsonInclude(Include.NON_DEFAULT) boolean noNewPrivileges) {
+        /// The SELinux label of a container, or the request to disable labelling.
         @JsonInclude(Include.NON_DEFAULT)
         public record SelinuxContext(boolean disable, String user, String role, String type, String level) {}
 
-        /// @param mode default, unconfined, disabled or custom
-        /// @param profile base 64; a custom seccomp profile
+        /// The seccomp or AppArmor setting of a container.
+        ///
+        /// @param mode the mode: `default`, `unconfined`, `disabled` or `custom`
+        /// @param profile a custom seccomp profile in Base64
         @JsonInclude(Include.NON_EMPTY)
         public record Profile(String mode, String profile) {}
     }
 
-    /// @param type bind, volume, tmpfs, npipe, cluster or image
+    /// A file system mount of a container, as specified with `--mount`.
+    ///
+    /// @param type the mount type: `bind`, `volume`, `tmpfs`, `npipe`, `cluster` or `image`
     @JsonInclude(Include.NON_EMPTY)
     public record Mount(
             String type,
@@ -133,17 +142,22 @@ public record ContainerSpec(
             Optional<VolumeOptions> volumeOptions,
             Optional<TmpfsOptions> tmpfsOptions,
             Optional<ImageOptions> imageOptions) {
+        /// Returns the labels from the mount's volume options; empty if there are no such options.
         public Map<String, String> volumeLabels() {
             return volumeOptions.map(VolumeOptions::labels).orElse(Map.of());
         }
 
+        /// Returns whether this is a bind mount, which is the default if the type is empty.
         public boolean isBind() {
             return type.isEmpty() || type.equals("bind");
         }
 
-        /// @param nonRecursive           excludes file systems that are mounted below the source
-        /// @param readOnlyNonRecursive   includes them, writable even if the mount is read-only
-        /// @param readOnlyForceRecursive fails if the kernel cannot make them read-only too
+        /// The options of a bind mount.
+        ///
+        /// @param nonRecursive whether to exclude submounts of the source
+        /// @param readOnlyNonRecursive whether submounts are included and stay writable even if the mount is
+        ///     read-only
+        /// @param readOnlyForceRecursive whether to fail if the kernel cannot make submounts read-only too
         @JsonInclude(Include.NON_EMPTY)
         public record BindOptions(
                 String propagation,
@@ -152,6 +166,7 @@ public record ContainerSpec(
                 @JsonInclude(Include.NON_DEFAULT) boolean readOnlyNonRecursive,
                 @JsonInclude(Include.NON_DEFAULT) boolean readOnlyForceRecursive) {}
 
+        /// The options of a volume mount, with the labels and the driver for creating the volume.
         @JsonInclude(Include.NON_EMPTY)
         public record VolumeOptions(
                 @JsonInclude(Include.NON_DEFAULT) boolean noCopy,
@@ -163,11 +178,14 @@ public record ContainerSpec(
             }
         }
 
+        /// The options of a mount of type `image`.
+        ///
         /// @param subpath the part of the image to mount; empty for the whole image
         @JsonInclude(Include.NON_EMPTY)
         public record ImageOptions(String subpath) {}
 
-        /// The name and options of a driver.
+        /// The name and options of a driver, such as a volume driver or a template driver. Has the same JSON
+        /// shape as a log driver.
         @JsonInclude(Include.NON_EMPTY)
         public record LogDriverLike(String name, Map<String, String> options) {
             public LogDriverLike {
@@ -175,8 +193,10 @@ public record ContainerSpec(
             }
         }
 
-        /// @param mode    permissions of the file system's root, as a number
-        /// @param options the options of mount(8); each is a name, or a name and a value
+        /// The options of a tmpfs mount.
+        ///
+        /// @param mode the permission bits of the file system's root
+        /// @param options the options of mount(8), each a name or a name and a value
         @JsonInclude(Include.NON_EMPTY)
         public record TmpfsOptions(
                 @JsonInclude(Include.NON_DEFAULT) long sizeBytes,
@@ -188,7 +208,10 @@ public record ContainerSpec(
         }
     }
 
-    /// @param test empty for the image's test; `NONE` disables it; otherwise `CMD ...` or `CMD-SHELL ...`
+    /// The health check of a container (Engine API, HealthConfig).
+    ///
+    /// @param test the command as `CMD ...` or `CMD-SHELL ...`; empty to use the image's check; `NONE` to disable
+    ///     the check
     @JsonInclude(Include.NON_EMPTY)
     public record HealthConfig(
             List<String> test,
@@ -202,6 +225,7 @@ public record ContainerSpec(
         }
     }
 
+    /// The name servers, search domains and options for a container's `resolv.conf`.
     @JsonInclude(Include.NON_EMPTY)
     public record DnsConfig(List<String> nameservers, List<String> search, List<String> options) {
         public DnsConfig {
@@ -219,15 +243,18 @@ public record ContainerSpec(
             String gid,
             @Unsigned @JsonInclude(Include.NON_DEFAULT) int mode) {}
 
+    /// A secret that a container uses, with the file at which the secret appears.
     @JsonInclude(Include.NON_EMPTY)
     public record SecretReference(Optional<FileTarget> file, String secretId, String secretName) {}
 
+    /// A config that a container uses, with the file at which the config appears.
     @JsonInclude(Include.NON_EMPTY)
     public record ConfigReference(Optional<FileTarget> file, String configId, String configName) {}
 
+    /// A resource limit for a container's processes, such as `nofile` (`--ulimit`).
     public record Ulimit(String name, long hard, long soft) {}
 
-    /// Whether each slot has a host name that lasts, such as `db-{{.Task.Slot}}`.
+    /// Returns whether each replica slot has a stable host name, such as `db-{{.Task.Slot}}`.
     public boolean hasSlotHostname() {
         return hostname.contains(".Task.Slot");
     }

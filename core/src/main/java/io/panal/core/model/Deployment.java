@@ -9,15 +9,17 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// One run of `stack deploy`. The services of one compose file may write to one volume; others may not.
+/// Describes the `stack deploy` run that wrote a service. Only services of the same compose file may write to the
+/// same volume.
 ///
-/// @param id an id that is the same for all requests of the run; empty for a request that is part of none
-/// @param companions names of the services that a compose file has let write to a volume with this one
-/// @param neighbours the services that share a volume too, but where one of the two only reads
-/// @param isListed whether the client has named all companions. The stock client names none: only the id connects
-///   its services
-/// @param author empty in a swarm without users
-/// @param caller who has sent the request, as the audit log names them
+/// @param id an id shared by all requests of the run; empty for a request outside any run
+/// @param companions the names of the services that the compose file lets write to a volume together with this
+///     service
+/// @param neighbours the other services that share a volume with this service, where either side only reads
+/// @param isListed whether the client has listed all companions. The stock Docker client lists none, so only the
+///     id connects the services
+/// @param author the user who wrote the service; empty in a swarm without users
+/// @param caller the sender of the request, as named in the audit log
 public record Deployment(
         String id,
         List<String> companions,
@@ -25,10 +27,10 @@ public record Deployment(
         boolean isListed,
         Optional<Author> author,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) String caller) {
-    /// The label with the name of an object's stack.
+    /// The key of Docker's label that holds the name of an object's stack.
     public static final String STACK = "com.docker.stack.namespace";
 
-    /// For a request that belongs to no deployment.
+    /// The value for a request that is not part of a `stack deploy` run.
     public static final Deployment NONE = ofId("");
 
     public Deployment {
@@ -36,54 +38,69 @@ public record Deployment(
         neighbours = List.copyOf(neighbours);
     }
 
+    /// Creates a deployment without an author or caller.
     public Deployment(String id, List<String> companions, List<String> neighbours, boolean isListed) {
         this(id, companions, neighbours, isListed, Optional.empty(), "");
     }
 
-    /// @param isConfined whether a deployer has ever written the service. Its tasks then lack `NET_RAW`, and nodes
-    ///     check whose volumes they mount
-    /// @param bindings the stack in which each service that its labels name was judged to be
+    /// The user who wrote a service, with the resulting security restrictions.
+    ///
+    /// @param isConfined whether a deployer (a non-admin user) has ever written the service. The tasks then lack
+    ///     `NET_RAW`, and nodes check the owner of each mounted volume
+    /// @param bindings the stack to which each service named in the labels belonged at validation
     public record Author(
             String name,
             boolean isConfined,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> bindings) {
-        /// The binding of a name that an administrator has written.
+        /// The binding for a service reference written by an administrator, which may resolve to any stack.
         public static final String ANY_STACK = "*";
 
         public Author {
             bindings = Collections.unmodifiableMap(new TreeMap<>(bindings));
         }
 
+        /// Creates an author without stack bindings.
         public Author(String name, boolean isConfined) {
             this(name, isConfined, Map.of());
         }
     }
 
+    /// Returns a copy attributed to the user who writes the service.
     public Deployment withAuthor(Author next) {
         return new Deployment(id, companions, neighbours, isListed, Optional.of(next), caller);
     }
 
+    /// Returns a copy with the request's sender, as named in the audit log.
     public Deployment withCaller(String name) {
         return new Deployment(id, companions, neighbours, isListed, author, name);
     }
 
+    /// Returns whether a deployer (a non-admin user) has ever written the service, so that the tasks run with
+    /// restrictions.
     public boolean isConfined() {
         return author.filter(Author::isConfined).isPresent();
     }
 
+    /// Creates a deployment identified only by the run's id, for a client that does not list the services sharing
+    /// volumes.
     public static Deployment ofId(String id) {
         return new Deployment(id, List.of(), List.of(), false);
     }
 
-    /// Companions and neighbours.
+    /// Returns the names of all services that share a volume with this service, as writers or readers.
     public Stream<String> sharers() {
         return Stream.concat(companions.stream(), neighbours.stream());
     }
 
+    /// Returns whether both deployments belong to the same `stack deploy` run. An empty id matches nothing.
     public boolean isSameAs(Deployment other) {
         return !id.isEmpty() && id.equals(other.id);
     }
 
+    /// Returns a copy with other lists of the services that share a volume with this service.
+    ///
+    /// @param writers the services that write together with this service
+    /// @param others the services where either side only reads
     public Deployment withSharers(Collection<String> writers, Collection<String> others) {
         return new Deployment(id, List.copyOf(writers), List.copyOf(others), isListed, author, caller);
     }

@@ -2,9 +2,9 @@ package io.panal.core.model;
 
 import java.util.List;
 
-/// The drivers that each node has. Panal has no plugins, so there are no others.
+/// Lists the built-in log and volume drivers of every node. Panal has no plugins, so there are no other drivers.
 public final class Drivers {
-    /// Without `none`, which is part of the engine.
+    /// The names of the supported log drivers, except `none`, which is part of the engine.
     public static final List<String> LOG_DRIVERS = List.of("fluentd", "gelf", "journald", "json-file", "local", "syslog");
 
     public static final String VOLUME_DRIVER = "local";

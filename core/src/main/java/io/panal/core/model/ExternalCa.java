@@ -6,9 +6,10 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import java.util.Map;
 
-/// A server outside the swarm that signs the nodes' certificates.
+/// A CA server outside the swarm that signs the nodes' certificates (`--external-ca`).
 ///
-/// @param caCert PEM of the root with which it signs; in the state, the same text as in [Cluster.RootCa]
+/// @param caCert the PEM of the root with which the server signs; in the cluster state, the same string as in
+///     [Cluster.RootCa]
 @JsonInclude(Include.NON_EMPTY)
 public record ExternalCa(
         String protocol,
@@ -21,11 +22,12 @@ public record ExternalCa(
         options = Labels.sortedCopy(options);
     }
 
+    /// Returns a copy that uses the CFSSL protocol and signs with the root certificate `root` (PEM).
     public ExternalCa withRoot(String root) {
         return new ExternalCa(CFSSL, url, options, root);
     }
 
-    /// The addresses of the servers that sign with a root, in the user's order.
+    /// Returns the distinct URLs of the external CAs that sign with `root`, in the user's order.
     public static List<String> urls(List<ExternalCa> all, String root) {
         return all.stream()
                 .filter(one -> one.caCert.equals(root))

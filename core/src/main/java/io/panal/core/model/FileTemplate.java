@@ -11,32 +11,36 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A secret or config with placeholders, which each task receives with its own values (`docker config create
-/// --template-driver golang`).
+/// Expands the placeholders in a templated secret or config with the values of a task
+/// (`docker config create --template-driver golang`).
 ///
-/// It supports the placeholders of [TaskTemplate] and three functions: `env "NAME"` inserts a variable of the
-/// service; `secret "NAME"` and `config "NAME"` insert the file that the task has at this target, or nothing. Go's
-/// statements, such as `if` and `range`, are not supported.
+/// Supports the placeholders of [TaskTemplate] and three functions: `env "NAME"` inserts an environment variable
+/// of the service; `secret "NAME"` and `config "NAME"` insert the file that the task has at this target, or
+/// nothing. Go's statements, such as `if` and `range`, are not supported.
 public final class FileTemplate {
-    /// The only supported driver.
+    /// The only supported value of `--template-driver`.
     public static final String DRIVER = "golang";
 
-    /// For all templates of one task, filled in and in base 64.
+    /// Limits the total size of a task's expanded templates, measured in Base64.
     public static final int TASK_BYTES_MAX = 4 << 20;
 
-    /// The same for all tasks of the swarm, because the leader keeps a copy for each.
+    /// Limits the total Base64 size of the expanded templates of all tasks, because the leader keeps a copy for
+    /// each task.
     public static final int SWARM_BYTES_MAX = 48 << 20;
 
     private static final Pattern FUNCTION = Pattern.compile("(env|secret|config)\\s+(?:\"([^\"]*)\"|`([^`]*)`)");
 
     private final TaskTemplate task;
 
-    /// In base 64 until they are inserted: a task may have one file at many targets.
+    /// The values of the template functions, by keys such as `secret db`. The values stay in Base64 until
+    /// inserted, because a task may have the same file at many targets.
     private final Map<String, String> values = new TreeMap<>();
-    /// The sizes of the values that [#measure] has looked up, by their placeholders.
+    /// Caches the size of each placeholder's value for [#measure].
     private final Map<String, Integer> valueBytes = new LinkedHashMap<>();
 
-    /// @param files secrets and configs by id, base 64
+    /// Collects the environment variables, secrets and configs that a task's templates can insert.
+    ///
+    /// @param files the Base64 content of secrets and configs, by id
     public FileTemplate(TaskTemplate task, ContainerSpec container, Map<String, String> files) {
         this.task = task;
         for (String variable : container.env()) {
@@ -55,10 +59,10 @@ public final class FileTemplate {
         }
     }
 
-    /// Fills in the placeholders. Returns the file unchanged if it contains a placeholder without a value.
+    /// Replaces the placeholders of a template. Returns the template unchanged if a placeholder has no value.
     ///
-    /// @param data the template, in base 64
-    /// @return base 64; empty if that would exceed `bytesMax`
+    /// @param data the template in Base64
+    /// @return the result in Base64; empty if longer than `bytesMax`
     public Optional<String> expand(String data, long bytesMax) {
         List<String> unknown = new ArrayList<>();
         Optional<String> filled = task.expand(decodeBase64(data), bytesMax, placeholder -> {
@@ -77,9 +81,9 @@ public final class FileTemplate {
         return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /// The first unsupported placeholder; empty if there is none.
+    /// Returns the first unsupported or unclosed placeholder of a template; empty if there is none.
     ///
-    /// @param data base 64
+    /// @param data the template in Base64
     public static Optional<String> findUnsupportedPlaceholder(String data) {
         List<String> unknown = new ArrayList<>();
         Optional<String> filled = TaskTemplate.forValidation(Map.of()).expand(decodeBase64(data), Long.MAX_VALUE, placeholder -> {
@@ -95,7 +99,8 @@ public final class FileTemplate {
                 : unknown.stream().findFirst().or(() -> Optional.of("{{ without its }}"));
     }
 
-    /// Returns the length in base 64 that [#expand] would give, or slightly more.
+    /// Estimates the Base64 length of a template after [#expand], without expanding the template. The estimate may
+    /// be slightly too high.
     public long measure(TemplateOutline outline) {
         long bytes = outline.textBytes();
         for (var placeholder : outline.placeholders().entrySet()) {
@@ -120,7 +125,8 @@ public final class FileTemplate {
                 .findFirst();
     }
 
-    /// Returns `secret db` for `secret "db"`.
+    /// Converts a call such as `secret "db"` to the lookup key `secret db`; empty if the placeholder is no
+    /// function call.
     private static Optional<String> parseFunctionCall(String placeholder) {
         Matcher call = FUNCTION.matcher(placeholder);
         return call.matches()
@@ -132,7 +138,7 @@ public final class FileTemplate {
         return new String(Base64.getDecoder().decode(data), StandardCharsets.UTF_8);
     }
 
-    /// Whether a secret or config has placeholders.
+    /// Returns whether a secret or config uses the `golang` template driver.
     public static boolean isTemplate(Optional<ContainerSpec.Mount.LogDriverLike> templating) {
         return templating.filter(driver -> driver.name().equals(DRIVER)).isPresent();
     }

@@ -1,18 +1,22 @@
 package io.panal.core.model;
 
-/// A container that a user started with `docker run` on a network of the swarm, with its addresses there.
+/// The attachment of a standalone container (`docker run`) to a swarm network, with the container's addresses
+/// there.
 ///
-/// The object exists until its node reports that the container is gone.
+/// The object exists until the node reports that the container is gone.
 ///
-/// @param id chosen by the container's node
-/// @param container the node's id for the container; node, container and network together identify the lease
-/// @param attachment its addresses and names; its own name comes first
+/// @param id the id chosen by the container's node
+/// @param container the node's id for the container; node, container and network together identify the address
+///     lease
+/// @param attachment the container's addresses and DNS names, with the container's own name first
 public record Guest(Id<Guest> id, Meta meta, Id<Node> node, String container, Task.Attachment attachment)
         implements Stored<Guest> {
+    /// Creates a standalone container's network attachment, which is not stored yet.
     public static Guest create(Id<Guest> id, Id<Node> node, String container, Task.Attachment attachment) {
         return new Guest(id, Meta.UNSTAMPED, node, container, attachment);
     }
 
+    /// Returns the id of the swarm network to which the container is attached.
     public Id<Network> network() {
         return attachment.network();
     }

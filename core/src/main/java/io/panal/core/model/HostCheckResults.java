@@ -3,10 +3,11 @@ package io.panal.core.model;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 
-/// What a node has found when it checked its host. The node may be hostile, so the lists are cut.
+/// A node's report on which [HostRequirement]s the host satisfies. The node is untrusted, so the lists are
+/// truncated.
 ///
-/// @param missing the [keys][HostRequirement#key] of the requirements that the host does not meet
-/// @param confirmed the keys of the requirements that it meets, where the leader has asked for a confirmation
+/// @param missing the [HostRequirement#key] of each requirement that the host does not satisfy
+/// @param confirmed the keys of the satisfied requirements for which the leader has requested a confirmation
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 public record HostCheckResults(List<String> missing, List<String> confirmed) {
     /// Limits the requirements that one node checks, and so the size of its record in the state.
@@ -27,11 +28,13 @@ public record HostCheckResults(List<String> missing, List<String> confirmed) {
                 .toList();
     }
 
+    /// Returns whether the node has reported the requirement as not satisfied.
     public boolean lacks(HostRequirement requirement) {
         return !missing.isEmpty() && missing.contains(requirement.key());
     }
 
-    /// Returns whether a result is still to come, for a requirement that needs a confirmation.
+    /// Returns whether the node has yet to report on a requirement that needs a confirmation. Returns false if the
+    /// report is full.
     public boolean isPending(HostRequirement requirement) {
         boolean isFull = missing.size() + confirmed.size() >= REQUIREMENTS_MAX;
         return !isFull && !lacks(requirement) && !confirmed.contains(requirement.key());

@@ -4,28 +4,33 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.panal.core.Hashes;
 import java.util.List;
 
-/// Something that a task needs on its host, and that only the host can check.
+/// A host resource that a task needs and that only the host can check, such as a bind source, a device or a free
+/// port.
 @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
 public sealed interface HostRequirement {
     int KEY_CHARACTERS = 12;
 
+    /// Requires the source path of a bind mount to exist on the host.
     record BindSource(String path) implements HostRequirement {}
 
-    /// The directory behind a volume with `o: bind`.
+    /// Requires the host directory behind a volume with the driver option `o: bind`.
     record VolumeDirectory(String volume, String path) implements HostRequirement {}
 
+    /// Requires a device file on the host.
     record Device(String path) implements HostRequirement {}
 
-    /// GPUs or other devices that a CDI file must describe.
+    /// Requires GPUs or other devices that a Container Device Interface (CDI) file on the host describes.
     record VendorDevices(ServiceHostOptions.DeviceRequest request) implements HostRequirement {}
 
-    /// The `--config-only` network from which a node creates a macvlan or ipvlan network.
+    /// Requires the `--config-only` network from which a node creates a macvlan or ipvlan network.
     record ConfigNetwork(String name) implements HostRequirement {}
 
-    /// A port with `mode: host`, which no program outside the swarm may use. The leader knows the ports of tasks.
+    /// Requires that no program outside the swarm uses a port published with `mode: host`. The leader already
+    /// tracks the ports of tasks.
     record HostPort(PortConfig.Protocol protocol, int number) implements HostRequirement {}
 
-    /// Names the requirement for a user. It leaves out a volume's driver options, which viewers may not see.
+    /// Describes the requirement for a user. Omits a volume's driver options, which users with the viewer role may
+    /// not see.
     default String describe() {
         return switch (this) {
             case BindSource(String path) -> "the bind source " + path;

@@ -3,9 +3,9 @@ package io.panal.core.model;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 
-/// The id of an object: 25 characters of base 36, as in the Engine API.
+/// The typed id of a cluster object: 25 characters of base 36, as in the Engine API.
 ///
-/// @param <T> the kind of object, so that the compiler keeps a task's id apart from a node's
+/// @param <T> the kind of object, so that the compiler distinguishes a task's id from a node's id
 public record Id<T>(@JsonValue String value) implements Comparable<Id<T>> {
     @JsonCreator
     public Id {

@@ -3,13 +3,15 @@ package io.panal.core.model;
 /// Converts IPv4 addresses to numbers. Uses no regular expressions, because the state can contain tens of
 /// thousands of addresses.
 public final class Ipv4Addresses {
-    /// Returned for text that is not a number or address.
+    /// The result of parsing a string that is not a valid number or address.
     public static final int INVALID = -1;
 
     private Ipv4Addresses() {}
 
+    /// Parses a dotted IPv4 address into an unsigned 32-bit number.
+    ///
     /// @param text an address; a prefix length is ignored
-    /// @return [#INVALID] if the text is not an IPv4 address
+    /// @return [#INVALID] if the string is not an IPv4 address
     public static long parse(String text) {
         int slash = text.indexOf('/');
         int end = slash < 0 ? text.length() : slash;
@@ -27,7 +29,9 @@ public final class Ipv4Addresses {
         return address;
     }
 
-    /// @return [#INVALID] if the text is not a whole number with at most `digitsMax` digits and at most `valueMax`
+    /// Parses an unsigned decimal number.
+    ///
+    /// @return [#INVALID] if the string is not a number, has more than `digitsMax` digits, or exceeds `valueMax`
     public static int parseDecimal(String text, int digitsMax, int valueMax) {
         if (text.isEmpty() || text.length() > digitsMax) {
             return INVALID;

@@ -7,18 +7,22 @@ import java.util.regex.Pattern;
 
 /// An IPv6 subnet (RFC 4291; as text, RFC 5952).
 ///
-/// @param high the first 64 bits of its first address
-/// @param low the last 64 bits of its first address
-/// @param bits prefix length, 0 to 128
+/// @param high the first 64 bits of the network address
+/// @param low the last 64 bits of the network address
+/// @param bits the prefix length, 0 to 128
 public record Ipv6Subnet(long high, long low, int bits) {
-    /// The longest allowed prefix. An address in an overlay ends with the four bytes of its owner's IPv4 address.
+    /// The longest prefix allowed for an overlay, because each IPv6 address there ends with the four bytes of the
+    /// endpoint's IPv4 address.
     public static final int PREFIX_LENGTH_MAX = 96;
 
     private static final int GROUPS = 8;
     private static final Pattern GROUP = Pattern.compile("[0-9a-fA-F]{1,4}");
     private static final long IPV4_MASK = 0xFFFFFFFFL;
 
-    /// @return empty if the text is not a subnet; an address without prefix length is a subnet with one address
+    /// Parses an IPv6 subnet in CIDR notation, and clears the host bits. An address without a prefix length counts
+    /// as `/128`.
+    ///
+    /// @return empty if the string is not a subnet
     public static Optional<Ipv6Subnet> parse(String text) {
         int slash = text.indexOf('/');
         String length = slash < 0 ? "128" : text.substring(slash + 1);
@@ -31,13 +35,14 @@ public record Ipv6Subnet(long high, long low, int bits) {
                         packFourGroups(groups, 0) & mask(Math.min(bits, 64)), packFourGroups(groups, 4) & mask(bits - 64), bits));
     }
 
-    /// Whether the address before the prefix length is the first one of the subnet.
+    /// Returns whether the address in a CIDR string is the subnet's network address, with no host bits set.
     public static boolean isNetwork(String text) {
         return parse(text)
                 .map(Ipv6Subnet::networkAddress)
                 .equals(parse(text.replaceFirst("/.*", "")).map(Ipv6Subnet::networkAddress));
     }
 
+    /// Parses an IPv6 address into eight 16-bit groups, expanding `::`; empty if malformed.
     private static Optional<List<Integer>> parseAddress(String text) {
         int gap = text.indexOf("::");
         if (gap < 0) {
@@ -76,27 +81,31 @@ public record Ipv6Subnet(long high, long low, int bits) {
         return half;
     }
 
-    /// @param bits how many of the 64 bits are set; below one, the mask is empty
+    /// Returns a 64-bit mask with the highest `bits` bits set; zero if `bits` is not positive.
     private static long mask(int bits) {
         return bits <= 0 ? 0 : -1L << (64 - bits);
     }
 
+    /// Returns whether every address of `other` lies in this subnet.
     public boolean contains(Ipv6Subnet other) {
         return bits <= other.bits
                 && high == (other.high & mask(Math.min(bits, 64)))
                 && low == (other.low & mask(bits - 64));
     }
 
+    /// Returns whether the two subnets share any address.
     public boolean overlaps(Ipv6Subnet other) {
         return contains(other) || other.contains(this);
     }
 
-    /// The address in this subnet that belongs to the owner of an IPv4 address, without prefix length.
+    /// Returns the IPv6 address in this subnet whose last 32 bits are an endpoint's IPv4 address, without a prefix
+    /// length.
     public String addressOf(long ipv4) {
         return formatAddress(high, low | ipv4);
     }
 
-    /// The IPv4 address of the owner of an address in this subnet.
+    /// Extracts the IPv4 address that [#addressOf] embeds in an IPv6 address; empty if the address does not have
+    /// that form.
     public Optional<Long> ipv4Of(String address) {
         return parse(address.replaceFirst("/.*", ""))
                 .filter(subnet -> subnet.high == high && (subnet.low & ~IPV4_MASK) == low)

@@ -1,11 +1,12 @@
 package io.panal.core.model;
 
-/// The keys with which the swarm gets [Certificate]s. The state has one such object from the first route on.
+/// The private CA and the ACME account with which the swarm obtains [Certificate]s for HTTPS routes. The cluster
+/// state has a single such object, created with the first route.
 ///
-/// @param rootCertificate PEM of the authority for private names; it has nothing to do with that of the nodes
-/// @param rootKey PEM; never shown by the API
-/// @param accountKeys PEM of the public and the private key of the account at any ACME directory; never shown
-/// @param thumbprint the thumbprint of the account's key (RFC 7638), with which nodes answer challenges
+/// @param rootCertificate the PEM of the CA for private host names, which is unrelated to the nodes' CA
+/// @param rootKey the PEM of that CA's key; never shown by the API
+/// @param accountKeys the PEM of the account's public and private key, used at any ACME directory; never shown
+/// @param thumbprint the thumbprint of the account's key (RFC 7638), with which nodes respond to challenges
 public record Issuer(
         Id<Issuer> id, Meta meta, String rootCertificate, String rootKey, String accountKeys, String thumbprint)
         implements Stored<Issuer> {

@@ -11,9 +11,11 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// What is wrong with all maps of labels of an object. Admission, problems and compose files ask here, so they agree.
+/// Validates all `io.panal.*` labels of an object. Request admission, the problem list and compose files all use
+/// this class, and so report the same errors.
 public final class LabelErrors {
-    /// These concern one service's tasks. All other labels of a mount concern the volume itself.
+    /// The volume labels that apply only to the mounting service's tasks. All other labels of a mount apply to the
+    /// volume as a whole.
     private static final List<String> PER_MOUNT_KEYS = List.of(Label.VOLUME_PIN.key(), Label.VOLUME_WRITERS.key());
 
     private static final String NOT_PINNED_MESSAGE =
@@ -22,6 +24,7 @@ public final class LabelErrors {
 
     private LabelErrors() {}
 
+    /// Returns the label errors of a stored object; empty for kinds of objects without user labels.
     public static List<LabelError> of(Stored<?> object) {
         return switch (object) {
             case Service service -> of(service.spec());
@@ -34,15 +37,18 @@ public final class LabelErrors {
         };
     }
 
+    /// Returns the errors in a map of labels that is set on the kind of object named by `place`.
     public static List<LabelError> of(Map<String, String> labels, LabelPlace place) {
         return hasSettings(labels) ? Settings.of(labels, place).errors() : List.of();
     }
 
+    /// Returns whether any label key is in Panal's reserved namespace.
     public static boolean hasSettings(Map<String, String> labels) {
         return !labels.isEmpty() && labels.keySet().stream().anyMatch(Settings::isReserved);
     }
 
-    /// The errors of a service, of its containers and of its mounts.
+    /// Returns the errors in a service's own labels, container labels and mount labels, including backup or
+    /// standby labels on a volume that is not pinned.
     public static List<LabelError> of(ServiceSpec spec) {
         List<LabelError> errors = new ArrayList<>(spec.settings().errors());
         spec.taskTemplate()
@@ -65,7 +71,8 @@ public final class LabelErrors {
         return errors;
     }
 
-    /// A copy of a service's label, as a YAML anchor makes it, has its effect and is no error.
+    /// Returns the errors in a service's container labels. An exact copy of a service label, as a YAML anchor
+    /// produces, is no error, because the service's label takes effect.
     public static List<LabelError> ofContainers(Map<String, String> labels, Map<String, String> serviceLabels) {
         return of(labels, LabelPlace.OTHER).stream()
                 .filter(error -> !Objects.equals(labels.get(error.label()), serviceLabels.get(error.label())))
@@ -77,16 +84,17 @@ public final class LabelErrors {
         return VolumeUse.of(any, mount, 1).filter(VolumeUse::isPinned).isPresent();
     }
 
-    /// The labels of a mount that concern the volume itself.
+    /// Returns a mount's `io.panal.*` labels that apply to the volume as a whole, rather than to the mounting
+    /// service.
     public static Map<String, String> volumeWideLabels(VolumeUse use) {
         Map<String, String> shared = new TreeMap<>(use.labels());
         shared.keySet().removeIf(key -> !Settings.isReserved(key) || PER_MOUNT_KEYS.contains(key));
         return shared;
     }
 
-    /// Judges what the mounts of one volume say together.
+    /// Validates the merged labels of all mounts of the same volume.
     ///
-    /// @return the first error that none of them has alone
+    /// @return the first error that arises only from the combination, such as a label with two values
     public static Optional<LabelError> findConflict(List<VolumeUse> uses) {
         if (uses.stream().allMatch(use -> use.labels().equals(uses.getFirst().labels()))) {
             return Optional.empty();

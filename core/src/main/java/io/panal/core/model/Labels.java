@@ -9,19 +9,23 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// An immutable map of labels, sorted as the Engine API prints it, that keeps what [Settings] has made of it.
+/// An immutable map of labels, sorted as in the Engine API's output, that caches the parsed [Settings].
 ///
-/// Copies of a spec share it, so the labels of an object in the view are parsed once, and none of that is stored.
+/// Copies of a spec share the map, so the labels of an object in the cluster state are parsed only once. The cache
+/// is never stored.
 final class Labels extends AbstractMap<String, String> {
     private final Map<String, String> entries;
     private final LabelPlace place;
 
-    /// Parsed at the first use. Two threads may both do that: the results are equal, and their fields are final.
+    /// Caches the settings, parsed at first use. A race between two threads is harmless: the results are equal and
+    /// have only final fields.
     private @Nullable Settings settings;
 
-    /// Likewise for the secret that the swarm's labels name: each route needs it.
+    /// Caches the parsed Traefik secret that the swarm's labels name, because each route needs the result. A race
+    /// between two threads is harmless.
     private @Nullable ParsedSecret traefik;
 
+    /// A cache entry: a secret's content with the Traefik configuration parsed from that content.
     private record ParsedSecret(String data, Optional<TraefikFiles> files) {}
 
     private Labels(Map<String, String> texts, LabelPlace place) {
@@ -33,7 +37,7 @@ final class Labels extends AbstractMap<String, String> {
         return texts instanceof Labels labels && labels.place == place ? labels : new Labels(texts, place);
     }
 
-    /// For maps without settings.
+    /// Returns an immutable copy sorted by key, for maps that contain no Panal settings.
     static Map<String, String> sortedCopy(Map<String, String> texts) {
         return texts.isEmpty() ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(texts));
     }

@@ -7,53 +7,57 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/// A node's place among the managers, as the leader has observed it. Only the leader writes it.
+/// A node's status in the managers' Raft group, as observed and written by the leader only.
 ///
-/// @param member the node's log that has a vote
-/// @param reachable whether that member answers the leader's Raft messages
-/// @param dismissed the node's last log that will never vote again
-/// @param report empty until the node connects
+/// @param member the node's Raft log that has a vote
+/// @param reachable whether that member responds to the leader's Raft messages
+/// @param dismissed the node's last Raft log that will never vote again
+/// @param report the node's own report; empty until the node connects
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 public record Membership(
         Phase phase, Optional<LogId> member, boolean reachable, Optional<LogId> dismissed, Optional<Report> report) {
     private static final int NAME_CHARACTERS_MAX = 100;
     private static final int PROBLEM_CHARACTERS_MAX = 1000;
 
-    /// How far the node has come towards the role in its spec.
+    /// The progress of a node's promotion or demotion towards the role in the node's spec.
     public enum Phase {
         WORKER,
-        /// It should be a manager, and has no vote yet.
+        /// The node should be a manager, and has no Raft vote yet.
         JOINING,
         VOTER,
-        /// It should be a worker, and may still have a vote.
+        /// The node should be a worker, and may still have a Raft vote.
         LEAVING;
 
+        /// Returns whether the node is or should become a voting Raft member.
         public boolean shouldBeVoter() {
             return this == JOINING || this == VOTER;
         }
     }
 
-    /// Names one copy of the log.
+    /// Identifies a node's copy of the Raft log.
     ///
-    /// @param member `NODE.n`; never used for a second copy
-    /// @param generation the generation's number, from 1; a forced new swarm and a restore raise it
+    /// @param member the member id `NODE.n`, never reused for another copy
+    /// @param generation the log's generation, from 1, which `--force-new-cluster` and a restore increase
     public record LogId(String member, long generation) {
         public LogId {
             member = Printable.line(member, NAME_CHARACTERS_MAX);
         }
     }
 
-    /// What a node says about itself. It may be hostile, so its texts are cut.
+    /// A node's report to the leader on membership and host health. The node is untrusted, so the strings are
+    /// truncated.
     ///
-    /// @param host differs between two hosts that run at once, also if one has a copy of the other's disk
-    /// @param log the log on its disk
-    /// @param managerAddress host:port; empty without a log
-    /// @param problem what keeps it from its role, for a user; empty if nothing does
-    /// @param conditions what it finds wrong with its host
-    /// @param pullsEarly whether it pulls the images of an update beside the old tasks; release 0.2.0 does not
-    /// @param addresses empty from release 0.2.0
-    /// @param hostChecks empty before release 0.3.1. Older managers may drop it, because each session repeats it
-    /// @param heapBytes the limit of its daemon's heap; 0 before release 0.3.1, and older managers may drop it too
+    /// @param host an id that differs between two hosts running at the same time, even with cloned disks
+    /// @param log the Raft log on the node's disk
+    /// @param managerAddress the manager's `host:port`; empty without a log
+    /// @param problem the reason why the node cannot assume the desired role, for a user; empty if there is none
+    /// @param conditions the faults that the node has found on the host
+    /// @param pullsEarly whether the node pulls an update's images while the old tasks run; release 0.2.0 does not
+    /// @param addresses the status of moving addresses; empty if sent by release 0.2.0
+    /// @param hostChecks the results for host requirements; empty before release 0.3.1. Older managers may drop
+    ///     the field, because each session repeats the results
+    /// @param heapBytes the daemon's heap limit; 0 before release 0.3.1, and older managers may drop this field
+    ///     too
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
     public record Report(
             String host,
@@ -67,6 +71,7 @@ public record Membership(
             Optional<HostCheckResults> hostChecks,
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) long heapBytes) {
 
+        /// Creates a report without address status, host checks or heap limit.
         public Report(
                 String host,
                 Optional<Instant> certificateEnd,
@@ -87,6 +92,7 @@ public record Membership(
                     0);
         }
 
+        /// Creates a report with membership details only, and no health conditions.
         public Report(
                 String host,
                 Optional<Instant> certificateEnd,
@@ -96,6 +102,7 @@ public record Membership(
             this(host, certificateEnd, log, managerAddress, problem, List.of());
         }
 
+        /// Returns a copy with another list of the host's faults.
         public Report withConditions(List<Condition> next) {
             return new Report(
                     host,
@@ -110,6 +117,7 @@ public record Membership(
                     heapBytes);
         }
 
+        /// Returns a copy with the status of the node's moving addresses (floating IPs).
         public Report withAddresses(AddressReport next) {
             return new Report(
                     host,
@@ -124,6 +132,7 @@ public record Membership(
                     heapBytes);
         }
 
+        /// Returns a copy with the results of checking the tasks' host requirements.
         public Report withHostChecks(HostCheckResults next) {
             return new Report(
                     host,
@@ -138,6 +147,7 @@ public record Membership(
                     heapBytes);
         }
 
+        /// Returns a copy with the daemon's heap limit, in bytes.
         public Report withHeapBytes(long next) {
             return new Report(
                     host,
@@ -163,12 +173,14 @@ public record Membership(
         }
     }
 
-    /// What the leader tells a node about its role.
+    /// The desired membership state that the leader sends to a node.
     ///
-    /// @param generation the generation of the leader's log
-    /// @param dismissed the node erases this log. That is committed and final, so even a deposed leader may say it
+    /// @param generation the generation of the leader's Raft log
+    /// @param dismissed the Raft log that the node must erase. The dismissal is committed and final, and so valid
+    ///     even from a deposed leader
     public record Orders(Phase phase, long generation, Optional<LogId> dismissed) {}
 
+    /// Returns whether the node currently has a Raft vote, which a node being demoted may still have.
     public boolean hasVote() {
         return phase == Phase.VOTER || member.isPresent();
     }

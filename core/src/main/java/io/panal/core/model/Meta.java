@@ -2,17 +2,19 @@ package io.panal.core.model;
 
 import java.time.Instant;
 
-/// An object's version and times.
+/// The version, creation time and update time of a stored object.
 ///
-/// Only the store sets them, when it applies a change.
+/// Only the store sets these values, when applying a change.
 public record Meta(Version version, Instant createdAt, Instant updatedAt) {
-    /// For an object that the store has not stored yet.
+    /// The placeholder metadata of an object that has not been stored yet.
     public static final Meta UNSTAMPED = new Meta(new Version(0), Instant.EPOCH, Instant.EPOCH);
 
-    /// The cluster-wide number of the change that stored the object. An update names the version on which it is
-    /// based.
+    /// The cluster-wide number of the change that last stored an object. An update names the base version, for
+    /// optimistic locking.
     public record Version(long index) {}
 
+    /// Returns the metadata after a write with version `index` at time `at`. The first write also sets the
+    /// creation time.
     public Meta withVersion(long index, Instant at) {
         return new Meta(new Version(index), createdAt.equals(Instant.EPOCH) ? at : createdAt, at);
     }

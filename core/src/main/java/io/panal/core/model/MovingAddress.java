@@ -4,14 +4,14 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// An IP address that one node holds at a time.
+/// A floating IP address that only one node holds at a time, with failover by VRRP.
 ///
-/// @param address in its shortest form, without a prefix length
-/// @param constraints placement constraints that its candidates meet
-/// @param hook the name of the secret that describes a new holder's request; empty for none
-/// @param routerId the number of its VRRP group
+/// @param address the address in the shortest form, without a prefix length
+/// @param constraints the placement constraints that candidate nodes must satisfy
+/// @param hook the name of the secret that describes the request that a new holder sends; empty for none
+/// @param routerId the id of the VRRP group
 /// @param hookOnWorkers whether an administrator has agreed that workers get the hook's secret. Only the
-///     constraints choose the candidates, so older releases may ignore this
+///     constraints select the candidates, so older releases may ignore this field
 public record MovingAddress(
         String address,
         List<String> constraints,
@@ -20,7 +20,7 @@ public record MovingAddress(
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean hookOnWorkers) {
     private static final String MANAGERS_ONLY = "node.role==manager";
 
-    /// The limit for a swarm. Each address costs three small processes on each candidate.
+    /// Limits the moving addresses of a swarm. Each address costs three small processes on each candidate node.
     public static final int COUNT_MAX = 16;
 
     public MovingAddress {
@@ -35,13 +35,15 @@ public record MovingAddress(
                         .noneMatch(constraint -> constraint.replace(" ", "").equals(MANAGERS_ONLY));
     }
 
-    /// Returns the address with a constraint that keeps its hook from workers, unless they may have it.
+    /// Returns a copy constrained to managers if workers could otherwise get the hook's secret without an
+    /// administrator's consent.
     public MovingAddress withProtectedHook() {
         List<String> limited =
                 Stream.concat(constraints.stream(), Stream.of(MANAGERS_ONLY)).toList();
         return exposesHook() ? new MovingAddress(address, limited, hook, routerId, hookOnWorkers) : this;
     }
 
+    /// Returns a copy with another VRRP virtual router id.
     public MovingAddress withRouterId(int next) {
         return new MovingAddress(address, constraints, hook, next, hookOnWorkers);
     }

@@ -9,11 +9,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// A network of the swarm.
+/// A swarm-scoped network, with the user's spec and the allocated resources.
 ///
-/// @param allocation its VXLAN id and subnets; empty until the allocator has chosen them
-/// @param departing whether its user removed it while tasks were still ending on it. Users cannot find it by name
-///     or id any more, but its VXLAN id stays reserved until the last of these tasks is gone.
+/// @param allocation the VXLAN id and subnets; empty until allocated
+/// @param departing whether the user has removed the network while attached tasks were still stopping. Users can
+///     no longer find the network by name or id, but the VXLAN id stays reserved until the last of these tasks is
+///     gone
 /// @param sealing the keys of an encrypted network; never shown by the API
 @JsonInclude(Include.NON_EMPTY)
 public record Network(
@@ -24,44 +25,49 @@ public record Network(
         @JsonInclude(Include.NON_DEFAULT) boolean departing,
         Optional<KeyRing> sealing)
         implements Stored<Network> {
-    /// Docker's option for encryption. Its value does not matter: the network is encrypted even with
-    /// `encrypted=false`.
+    /// Docker's driver option that enables overlay encryption. The value is ignored: the network is encrypted even
+    /// with `encrypted=false`.
     public static final String ENCRYPTED = "encrypted";
 
+    /// Creates a network that is not yet stored and has no subnets allocated.
     public static Network create(Id<Network> id, NetworkSpec spec) {
         return new Network(id, Meta.UNSTAMPED, spec, Optional.empty(), false, Optional.empty());
     }
 
+    /// Returns a copy with the VXLAN id and subnets that the allocator has chosen.
     public Network withAllocation(Allocation newAllocation) {
         return new Network(id, meta, spec, Optional.of(newAllocation), departing, sealing);
     }
 
-    /// Marks the network as removed by its user.
+    /// Returns a copy marked as removed by the user, which stays in the state until the last attached task is
+    /// gone.
     public Network markRemoved() {
         return new Network(id, meta, spec, allocation, true, sealing);
     }
 
+    /// Returns a copy with other keys for overlay encryption.
     public Network withEncryptionKeys(KeyRing keys) {
         return new Network(id, meta, spec, allocation, departing, Optional.of(keys));
     }
 
-    /// The same network without its keys.
+    /// Returns a copy with the overlay's encryption keys removed.
     public Network withoutEncryptionKeys() {
         return new Network(id, meta, spec, allocation, departing, Optional.empty());
     }
 
-    /// Whether packets between nodes must be encrypted.
+    /// Returns whether this is an overlay whose packets between nodes must be encrypted.
     public boolean isEncrypted() {
         return !isNodeLocal() && spec.options().containsKey(ENCRYPTED);
     }
 
-    /// Whether every node has its own network of this name: `host`, `bridge`, and networks that each node creates
-    /// from its own settings. The swarm allocates no addresses in them and creates no overlay.
+    /// Returns whether every node has a separate network of this name: `host`, `bridge`, or a macvlan or ipvlan
+    /// network created from the node's own settings. The swarm allocates no addresses and creates no overlay for
+    /// such a network.
     public boolean isNodeLocal() {
         return isPredefined() || NetworkSpec.UNDERLAY_DRIVERS.contains(spec.driver());
     }
 
-    /// Whether it represents `host` or `bridge`, which users cannot create or remove.
+    /// Returns whether this network represents `host` or `bridge`, which users cannot create or remove.
     public boolean isPredefined() {
         return NetworkSpec.PREDEFINED_DRIVERS.contains(spec.driver());
     }
@@ -71,9 +77,9 @@ public record Network(
         return new Network(id, stamp, spec, allocation, departing, sealing);
     }
 
-    /// The settings that a user chose (the body of `POST /networks/create`).
+    /// The network settings that a user chose (the body of `POST /networks/create`).
     ///
-    /// @param configFrom the node's own network from which each node copies the settings; only with the drivers in
+    /// @param configFrom the node-local network from which each node copies the settings; only with the drivers in
     ///     [#UNDERLAY_DRIVERS]
     @JsonInclude(Include.NON_EMPTY)
     public record NetworkSpec(
@@ -87,6 +93,7 @@ public record Network(
             @JsonProperty("EnableIPv6") boolean enableIpv6,
             @JsonProperty("IPAM") Optional<Ipam> ipam,
             Optional<Model> configFrom) {
+        /// Creates a network spec without `--config-from`.
         public NetworkSpec(
                 String name,
                 Map<String, String> labels,
@@ -100,19 +107,20 @@ public record Network(
             this(name, labels, driver, options, internal, attachable, ingress, enableIpv6, ipam, Optional.empty());
         }
 
-        /// Drivers that attach tasks directly to the physical network of their node.
+        /// The drivers that attach tasks directly to the node's physical network.
         public static final List<String> UNDERLAY_DRIVERS = List.of("macvlan", "ipvlan");
 
-        /// Drivers of the networks that every node has from the start. Each of these networks is named after its
-        /// driver.
+        /// The drivers of the networks that every node has from the start. Each such network has the driver's
+        /// name.
         public static final List<String> PREDEFINED_DRIVERS = List.of("bridge", "host");
 
-        /// The label with which Docker marks these networks.
+        /// The label with which Docker marks the predefined networks `bridge` and `host`.
         private static final Map<String, String> PREDEFINED_LABELS = Map.of("com.docker.swarm.predefined", "true");
 
-        /// Creates an object for a network that every node has, so that services can name it.
+        /// Creates the spec of the predefined `bridge` or `host` network, so that services can refer to that
+        /// network.
         ///
-        /// @param driver one of [#PREDEFINED_DRIVERS]
+        /// @param driver a driver from [#PREDEFINED_DRIVERS]
         public static NetworkSpec forPredefinedDriver(String driver) {
             return new NetworkSpec(driver, PREDEFINED_LABELS, driver, Map.of(), false, false, false, false, Optional.empty());
         }
@@ -123,11 +131,12 @@ public record Network(
         }
     }
 
-    /// A network that only stores settings for other networks.
+    /// Refers to a config-only network, which just stores settings for other networks (`--config-from`).
     ///
-    /// @param network its name
+    /// @param network the name of the config-only network
     public record Model(String network) {}
 
+    /// The IP address management settings of a network: driver, options and requested subnets.
     @JsonInclude(Include.NON_EMPTY)
     public record Ipam(String driver, Map<String, String> options, List<Subnet> config) {
         public Ipam {
@@ -136,9 +145,11 @@ public record Network(
         }
     }
 
-    /// @param subnet such as 10.0.1.0/24
-    /// @param ipRange the part of the subnet from which addresses are allocated; empty for all of it
-    /// @param auxiliaryAddresses reserved addresses by name
+    /// A subnet of a network, with gateway and allocation range.
+    ///
+    /// @param subnet the subnet in CIDR notation, such as 10.0.1.0/24
+    /// @param ipRange the part of the subnet from which addresses are allocated; empty for the whole subnet
+    /// @param auxiliaryAddresses the reserved addresses, by name
     @JsonInclude(Include.NON_EMPTY)
     public record Subnet(
             String subnet,
@@ -149,16 +160,16 @@ public record Network(
             auxiliaryAddresses = Labels.sortedCopy(auxiliaryAddresses);
         }
 
-        /// A subnet without reserved addresses.
+        /// Creates a subnet without reserved addresses.
         public static Subnet of(String subnet, String ipRange, String gateway) {
             return new Subnet(subnet, ipRange, gateway, Map.of());
         }
     }
 
-    /// The keys of an encrypted network, oldest first: the previous key if there is one, the present key, and the
-    /// next one. Nodes encrypt with the present key and can decrypt with all of them.
+    /// The keys of an encrypted network, oldest first: the previous key, if any, the current key, and the next
+    /// key. Nodes encrypt with the current key and can decrypt with any of the keys.
     ///
-    /// @param since when the present key came into use
+    /// @param since the time at which the current key came into use
     public record KeyRing(List<Key> keys, Instant since) {
         private static final int KEYS_MAX = 3;
 
@@ -169,36 +180,41 @@ public record Network(
             }
         }
 
-        /// @param current the present key in base 64, like `next`
+        /// Creates the first key ring of an encrypted network, from the current and the next key in Base64.
         public static KeyRing create(String current, String next, Instant now) {
             return new KeyRing(List.of(new Key(1, current), new Key(2, next)), now);
         }
 
-        /// The next key becomes the present one.
+        /// Returns a key ring in which the next key has become the current key. At most three keys are kept.
         ///
-        /// @param next the new next key, in base 64
+        /// @param next the new next key, in Base64
         public KeyRing rotate(String next, Instant now) {
             List<Key> rotated = new ArrayList<>(keys);
             rotated.add(new Key(keys.getLast().generation() + 1, next));
             return new KeyRing(rotated.subList(Math.max(0, rotated.size() - KEYS_MAX), rotated.size()), now);
         }
 
+        /// Returns the key with which nodes encrypt now.
         public Key currentKey() {
             return keys.get(keys.size() - 2);
         }
     }
 
-    /// @param generation the generation's number, from 1
-    /// @param secret 256 bits in base 64
+    /// An encryption key of an overlay network.
+    ///
+    /// @param generation the key's sequence number, from 1
+    /// @param secret the 256-bit key in Base64
     public record Key(int generation, String secret) {
-        /// Omits the secret, so that no log contains it.
+        /// Returns the key's generation only, so that the secret never appears in a log.
         @Override
         public String toString() {
             return "Key[generation=" + generation + "]";
         }
     }
 
-    /// @param vxlanId 4096 or higher
+    /// The VXLAN id and the subnets that the leader has allocated to a network.
+    ///
+    /// @param vxlanId the VXLAN network identifier, 4096 or higher
     public record Allocation(int vxlanId, List<Subnet> subnets) {
         public Allocation {
             subnets = List.copyOf(subnets);

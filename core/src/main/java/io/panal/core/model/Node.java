@@ -14,15 +14,15 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// A host in the swarm.
+/// A host in the swarm, as stored in the cluster state.
 ///
 /// @param spec the settings that a user may change
-/// @param description reported by the node; empty until its agent has connected
-/// @param status whether the node is reachable; only the dispatcher changes it
-/// @param managerAddress its address for consensus, host:port; empty on a worker
-/// @param attachments its own addresses in overlay networks, chosen by the allocator
-/// @param observed empty until the leader has written it; read [#membership]
-/// @param specSince the first version with this spec; empty until that is stored
+/// @param description the host details that the node reports; empty until the agent has connected
+/// @param status the node's reachability, which only the dispatcher changes
+/// @param managerAddress the Raft address as `host:port`; empty on a worker
+/// @param attachments the node's own addresses in overlay networks, chosen by the allocator
+/// @param observed the Raft membership; empty until written by the leader, so read [#membership] instead
+/// @param specSince the first version with this spec; empty until that version is stored
 @JsonInclude(Include.NON_EMPTY)
 public record Node(
         Id<Node> id,
@@ -35,13 +35,14 @@ public record Node(
         Optional<Membership> observed,
         Optional<Long> specSince)
         implements Stored<Node> {
-    /// The default port for images and volumes. Docker's documentation asks for it to be open between nodes.
+    /// The default TCP port for transferring images and volumes. Docker's documentation already requires this port
+    /// to be open between nodes.
     public static final int TRANSFER_PORT = 7946;
-    /// Managers copy a node's names into events, volumes and the host names of its tasks. Linux allows 64
-    /// characters.
+    /// Limits the length of the names that a node reports, because managers copy the names into events, volumes
+    /// and tasks' host names. Linux allows 64 characters in a host name.
     private static final int NAME_CHARACTERS_MAX = 255;
 
-    /// All nodes receive what one says about its addresses.
+    /// Limits the host addresses taken from a node's report, because the addresses are sent to all nodes.
     private static final int ADDRESSES_MAX = 256;
 
     private static final int ADDRESS_CHARACTERS_MAX = 45;
@@ -50,7 +51,7 @@ public record Node(
         attachments = List.copyOf(attachments);
     }
 
-    /// A node that has joined with a valid token, but has not connected yet.
+    /// Creates a node that has joined with a valid token, but has not connected yet.
     public static Node create(Id<Node> id, Role role, String address) {
         return new Node(
                 id,
@@ -64,7 +65,7 @@ public record Node(
                 Optional.empty());
     }
 
-    /// Adds what the node reported when it joined.
+    /// Returns a copy with the description, availability and address from the node's join request.
     public Node withJoinInfo(JoinInfo joinInfo) {
         NodeSpec desired = new NodeSpec(spec.name(), spec.labels(), spec.role(), joinInfo.availability());
         String addr = joinInfo.address().isEmpty() ? status.addr() : joinInfo.address();
@@ -73,35 +74,45 @@ public record Node(
         return new Node(id, meta, desired, reportedDescription, newStatus, managerAddress, attachments, observed, Optional.empty());
     }
 
+    /// Returns a copy with another spec, as after `docker node update`.
     public Node withSpec(NodeSpec next) {
         return new Node(id, meta, next, description, status, managerAddress, attachments, observed, Optional.empty());
     }
 
-    /// Whether an update from this version loses no other. The leader's own notes about the node raise its version
-    /// too, and most often while a user changes roles; the stock client does not try again.
+    /// Returns whether the spec is unchanged since `version`, so that an update based on that version overwrites
+    /// no other update.
+    ///
+    /// The leader's status writes also raise the node's version, most often while a user changes roles, and the
+    /// stock Docker client does not retry on a conflict.
     public boolean hadSpecAt(long version) {
         return version <= meta.version().index()
                 && version >= specSince.orElse(meta.version().index());
     }
 
+    /// Returns a copy whose spec has another desired role.
     public Node withRole(Role role) {
         return withSpec(new NodeSpec(spec.name(), spec.labels(), role, spec.availability()));
     }
 
+    /// Returns a copy in the state `ready`, with the description and address that the node reported when
+    /// connecting.
     public Node markReady(Description reportedDescription, String address) {
         var ready = new Status(State.READY, "", address, Optional.empty());
         return new Node(id, meta, spec, Optional.of(reportedDescription), ready, managerAddress, attachments, observed, specSince);
     }
 
+    /// Returns a copy with another reachability state and status message.
     public Node withState(State state, String message) {
         return withState(state, Reason.OTHER, message);
     }
 
+    /// Returns a copy with another reachability state, status message and machine-readable reason.
     public Node withState(State state, Reason reason, String message) {
         var next = new Status(state, message, status.addr(), Optional.of(reason), status.stopAnnouncedAt());
         return new Node(id, meta, spec, description, next, managerAddress, attachments, observed, specSince);
     }
 
+    /// Returns a copy with the time at which the node announced a planned stop; empty clears the announcement.
     public Node withStopAnnouncedAt(Optional<Instant> at) {
         var next = new Status(status.state(), status.message(), status.addr(), status.reason(), at);
         return new Node(id, meta, spec, description, next, managerAddress, attachments, observed, specSince);
@@ -112,14 +123,18 @@ public record Node(
         return status.stopAnnouncedAt().isPresent();
     }
 
+    /// Returns a copy with the node's Raft address, as `host:port`.
     public Node withManagerAddress(String address) {
         return new Node(id, meta, spec, description, status, Optional.of(address), attachments, observed, specSince);
     }
 
+    /// Returns a copy without a Raft address, as for a worker.
     public Node withoutManagerAddress() {
         return new Node(id, meta, spec, description, status, Optional.empty(), attachments, observed, specSince);
     }
 
+    /// Returns the node's Raft membership as written by the leader, or else as derived from the role and the
+    /// manager address.
     public Membership membership() {
         return observed.orElseGet(() -> {
             boolean votes = managerAddress.isPresent();
@@ -129,13 +144,13 @@ public record Node(
         });
     }
 
-    /// A node that has become a worker loses its manager's address.
+    /// Returns a copy with another Raft membership. A node that has become a worker loses the manager address.
     public Node withMembership(Membership next) {
         Optional<String> address = next.phase() == Membership.Phase.WORKER ? Optional.empty() : managerAddress;
         return new Node(id, meta, spec, description, status, address, attachments, Optional.of(next), specSince);
     }
 
-    /// Stores what the node says about itself, and follows a manager to its new address.
+    /// Returns a copy with the node's latest report, and with the reported Raft address if the node is a manager.
     public Node withReport(Optional<Membership.Report> report) {
         Node updatedNode = report.equals(membership().report())
                 ? this
@@ -146,12 +161,14 @@ public record Node(
                 .orElse(updatedNode);
     }
 
-    /// Whether it may have a manager's certificate and call other managers: from its promotion until it has left.
+    /// Returns whether the node may hold a manager certificate and call other managers, which is true from
+    /// promotion until a demotion has completed.
     public boolean actsAsManager() {
         return isManager() || membership().phase() != Membership.Phase.WORKER;
     }
 
-    /// What keeps the node from the role in its spec, for a user; empty if nothing does.
+    /// Returns a message for users on why the node has not reached the role in the spec; empty if nothing blocks
+    /// the node.
     public String roleChangeBlocker() {
         Optional<Membership.Report> report =
                 status.state() == State.READY ? membership().report() : Optional.empty();
@@ -171,7 +188,8 @@ public record Node(
         };
     }
 
-    /// What the node finds wrong with its host; empty while it is not ready, because its last report may be old.
+    /// Returns the faults that the node has reported; empty unless the node is ready, because the last report may
+    /// be stale.
     public List<Condition> conditions() {
         if (status.state() != State.READY) {
             return List.of();
@@ -181,7 +199,8 @@ public record Node(
                 .orElse(List.of());
     }
 
-    /// Returns why the data root's disk took no writes at the node's last report, also if the node is down.
+    /// Returns the critical disk condition from the node's last report, which says why the data root rejected
+    /// writes. Works even if the node is down.
     public Optional<Condition> diskFault() {
         return observed.flatMap(Membership::report).stream()
                 .flatMap(report -> report.conditions().stream())
@@ -189,24 +208,27 @@ public record Node(
                 .findFirst();
     }
 
-    /// Its last report, which may be old.
+    /// Returns the node's last report on moving addresses (floating IPs), which may be stale.
     public AddressReport addressReport() {
         return observed.flatMap(Membership::report)
                 .flatMap(Membership.Report::addresses)
                 .orElse(AddressReport.NONE);
     }
 
-    /// Returns the last results of its host checks; empty if its release makes none.
+    /// Returns the node's last results for the tasks' host requirements; empty if the node's release has no such
+    /// checks.
     public Optional<HostCheckResults> hostChecks() {
         return observed.flatMap(Membership::report).flatMap(Membership.Report::hostChecks);
     }
 
-    /// Whether it gets new tasks only if no other node accepts them.
+    /// Returns whether the node has a critical fault, so that the scheduler uses the node only if no other node
+    /// accepts a task.
     public boolean isImpaired() {
         List<Condition> reported = conditions();
         return !reported.isEmpty() && reported.stream().anyMatch(Condition::hindersTasks);
     }
 
+    /// Returns a copy with another list of the node's own addresses in overlay networks.
     public Node withAttachments(List<Task.Attachment> newAttachments) {
         return new Node(id, meta, spec, description, status, managerAddress, newAttachments, observed, specSince);
     }
@@ -219,16 +241,17 @@ public record Node(
         return new Node(id, stamp, spec, description, status, managerAddress, attachments, observed, since);
     }
 
+    /// Returns whether the desired role in the spec is manager, even if the promotion has not completed.
     public boolean isManager() {
         return spec.role() == Role.MANAGER;
     }
 
-    /// Whether the node counts as unreachable.
+    /// Returns whether the leader has marked the node as unreachable.
     public boolean isDown() {
         return status.state() == State.DOWN;
     }
 
-    /// Whether it had an address when it last connected.
+    /// Returns whether `address` is an IPv4 loopback address, or belonged to the node at the last connection.
     public boolean hasAddress(String address) {
         return address.startsWith("127.")
                 || address.equals(status.addr())
@@ -237,13 +260,13 @@ public record Node(
                         .isPresent();
     }
 
-    /// The TCP port on which it serves images and volumes to other nodes.
+    /// Returns the TCP port on which the node serves images and volumes to other nodes.
     public int transferPort() {
         return description.flatMap(Description::transferPort).orElse(TRANSFER_PORT);
     }
 
-    /// The addresses from which it may send to other nodes. A host with several chooses by its routes, and behind
-    /// a gateway the advertised one is not its own.
+    /// Returns all source addresses that the node's packets to other nodes may have. A multi-homed host chooses
+    /// the source by route, and behind NAT the advertised address belongs to the gateway.
     public List<String> senderAddresses() {
         Stream<String> advertised = managerAddress.stream()
                 .map(address -> address.replaceFirst(":[0-9]+$", "").replaceAll("[\\[\\]]", ""));
@@ -258,10 +281,12 @@ public record Node(
                 .toList();
     }
 
+    /// Returns the host name that the node has reported; empty before the first report.
     public String hostname() {
         return description.map(Description::hostname).orElse("");
     }
 
+    /// The node settings that a user may change with `docker node update` (Engine API, NodeSpec).
     @JsonInclude(Include.NON_EMPTY)
     public record NodeSpec(
             String name,
@@ -273,32 +298,38 @@ public record Node(
         }
     }
 
-    /// What a node reports about itself when it asks to join.
+    /// The host details that a node sends with the request to join.
     ///
-    /// @param address the address at which other nodes reach it; if empty, the leader uses the connection's
-    ///     address
-    /// @param udpPorts the ports that programs of its host use; only the managers know the swarm's data path port
+    /// @param address the advertised address; if empty, the leader uses the connection's address
+    /// @param udpPorts the UDP ports in use on the host, sent because only the managers have the swarm's data path
+    ///     port
     public record JoinInfo(Description description, Availability availability, String address, List<UsedPort> udpPorts) {
         public JoinInfo {
             udpPorts = List.copyOf(udpPorts);
         }
 
+        /// Creates the join details of a host that reports no UDP ports in use.
         public JoinInfo(Description description, Availability availability, String address) {
             this(description, availability, address, List.of());
         }
     }
 
-    /// @param owner who uses it, for messages
+    /// A port that is already in use on a joining host.
+    ///
+    /// @param owner the user of the port, for messages
     public record UsedPort(int number, String owner) {}
 
-    /// @param state only the dispatcher changes it
+    /// The reachability of a node, as determined by the leader.
+    ///
+    /// @param state the state, which only the dispatcher changes
     /// @param addr the node's address, without port
-    /// @param reason the kind of `message`, and present if that is; clients do not see it
-    /// @param stopAnnouncedAt when the node announced a stop of its daemon or host; empty once the node is back or
-    ///     its grace period is over. Clients do not see it
+    /// @param reason the category of `message`, present exactly if there is a message; hidden from clients
+    /// @param stopAnnouncedAt the time at which the node announced a stop of the daemon or host; empty once the
+    ///     node is back or the grace period is over. Hidden from clients
     @JsonInclude(Include.NON_EMPTY)
     public record Status(
             State state, String message, String addr, Optional<Reason> reason, Optional<Instant> stopAnnouncedAt) {
+        /// Creates the status of a node that has announced no stop.
         public Status(State state, String message, String addr, Optional<Reason> reason) {
             this(state, message, addr, reason, Optional.empty());
         }
@@ -307,20 +338,21 @@ public record Node(
             reason = message.isEmpty() ? Optional.empty() : reason.or(() -> Optional.of(Reason.fromLegacyMessage(message)));
         }
 
+        /// Returns whether the status message belongs to the category `kind`.
         public boolean hasReason(Reason kind) {
             return reason.isPresent() && reason.get() == kind;
         }
     }
 
-    /// Why a node is down.
+    /// The machine-readable reason why a node is down.
     public enum Reason {
         LEFT,
         CERTIFICATE_EXPIRED,
-        /// Its host has just begun to shut down, and its tasks may still be stopping.
+        /// The host has just begun to shut down, and the tasks there may still be stopping.
         SHUTTING_DOWN,
         OTHER;
 
-        /// Release 0.2.0 stores only the sentence.
+        /// Derives the reason from the status message, because release 0.2.0 stores only the message.
         private static Reason fromLegacyMessage(String message) {
             if (message.equals("the node left the swarm")) {
                 return LEFT;
@@ -329,12 +361,14 @@ public record Node(
         }
     }
 
-    /// @param engine version, labels and plugins
-    /// @param hostSubnets subnets in which the host has addresses or to which it has routes, such as
-    ///     192.168.1.0/24. New networks avoid them. Not shown to users.
-    /// @param hostAddresses the addresses of its interfaces, on which services can publish ports. Not shown to
-    ///     users.
-    /// @param transferPort where it serves images and volumes; empty for [#TRANSFER_PORT]
+    /// The host details that a node reports (Engine API, NodeDescription).
+    ///
+    /// @param engine the daemon's version, labels and plugins
+    /// @param hostSubnets the subnets for which the host has addresses or routes, such as 192.168.1.0/24, which
+    ///     new networks avoid. Not shown to users
+    /// @param hostAddresses the addresses of the host's interfaces, on which services can publish ports. Not shown
+    ///     to users
+    /// @param transferPort the port that serves images and volumes; empty for [#TRANSFER_PORT]
     @JsonInclude(Include.NON_EMPTY)
     public record Description(
             String hostname,
@@ -347,7 +381,7 @@ public record Node(
             Optional<Integer> transferPort) {
         public Description {
             hostname = Printable.line(hostname, NAME_CHARACTERS_MAX);
-            // A request to join may lack it.
+            // A join request may lack the platform.
             if (platform != null) {
                 platform = new TaskSpec.Platform(
                         Printable.line(platform.architecture(), NAME_CHARACTERS_MAX),
@@ -358,7 +392,7 @@ public record Node(
             transferPort = transferPort.filter(port -> port != TRANSFER_PORT && port > 0 && port <= 65_535);
         }
 
-        /// A host that reports no addresses.
+        /// Creates a description without interface addresses, and with the default transfer port.
         public Description(
                 String hostname,
                 TaskSpec.Platform platform,
@@ -369,24 +403,28 @@ public record Node(
             this(hostname, platform, resources, engine, tlsInfo, hostSubnets, List.of(), Optional.empty());
         }
 
-        /// The same description with the node's new certificate.
+        /// Returns a copy with the trust root and issuer of the node's new certificate.
         public Description withTlsInfo(TlsInfo next) {
             return new Description(
                     hostname, platform, resources, engine, next, hostSubnets, hostAddresses, transferPort);
         }
 
+        /// Returns a copy with the TCP port on which the node serves images and volumes.
         public Description withTransferPort(int port) {
             return new Description(
                     hostname, platform, resources, engine, tlsInfo, hostSubnets, hostAddresses, Optional.of(port));
         }
 
-        /// Requests to join must be small, and a host can have thousands of routes. The node reports them
-        /// when it connects.
+        /// Returns a copy for a join request, without subnets, addresses or transfer port.
+        ///
+        /// Join requests must be small, and a host can have thousands of routes. The node reports the omitted
+        /// details when connecting.
         public Description withoutSubnets() {
             return new Description(hostname, platform, resources, engine, tlsInfo, List.of());
         }
     }
 
+    /// The version, labels and plugins of a node's daemon (Engine API, EngineDescription).
     @JsonInclude(Include.NON_EMPTY)
     public record Engine(String engineVersion, Map<String, String> labels, List<Plugin> plugins) {
         public Engine {
@@ -398,6 +436,7 @@ public record Node(
         }
     }
 
+    /// A driver that a node's daemon lists as a plugin, such as a log, network or volume driver.
     public record Plugin(String type, String name) {
         public Plugin {
             type = Printable.line(type, NAME_CHARACTERS_MAX);
@@ -405,69 +444,84 @@ public record Node(
         }
     }
 
-    /// @param trustRoot the CA certificate, PEM
-    /// @param certIssuerSubject DER, base 64
-    /// @param certIssuerPublicKey DER, base 64
+    /// The trusted root CA and the issuer of a node certificate (Engine API, TLSInfo).
+    ///
+    /// @param trustRoot the CA certificate in PEM
+    /// @param certIssuerSubject the issuer's subject, as DER in Base64
+    /// @param certIssuerPublicKey the issuer's public key, as DER in Base64
     @JsonInclude(Include.NON_EMPTY)
     public record TlsInfo(String trustRoot, String certIssuerSubject, String certIssuerPublicKey) {
+        /// Returns whether the issuers' subjects and public keys match, ignoring the trust root.
         public boolean hasSameIssuerAs(TlsInfo other) {
             return certIssuerSubject.equals(other.certIssuerSubject)
                     && certIssuerPublicKey.equals(other.certIssuerPublicKey);
         }
     }
 
-    /// Whether the node is a manager or a worker.
+    /// The role of a node in the swarm: worker or manager.
     public enum Role {
         WORKER,
         MANAGER;
 
+        /// Returns the role's lower-case name, as in the Engine API.
         @JsonValue
         public String word() {
             return name().toLowerCase(Locale.ROOT);
         }
 
+        /// Parses a role name, ignoring case.
+        ///
+        /// @throws IllegalArgumentException if the name is unknown
         @JsonCreator
         public static Role of(String word) {
             return valueOf(word.toUpperCase(Locale.ROOT));
         }
     }
 
-    /// Whether the node accepts tasks.
+    /// The scheduling mode of a node: accepting tasks, keeping only existing tasks, or evicting all tasks.
     public enum Availability {
         ACTIVE,
         PAUSE,
         DRAIN;
 
+        /// Returns the availability's lower-case name, as in the Engine API.
         @JsonValue
         public String word() {
             return name().toLowerCase(Locale.ROOT);
         }
 
+        /// Parses an availability name, ignoring case.
+        ///
+        /// @throws IllegalArgumentException if the name is unknown
         @JsonCreator
         public static Availability of(String word) {
             return valueOf(word.toUpperCase(Locale.ROOT));
         }
     }
 
-    /// Whether the node is reachable.
+    /// The reachability of a node, as shown by `docker node ls`.
     public enum State {
         UNKNOWN,
         DOWN,
         READY,
         DISCONNECTED;
 
+        /// Returns the state's lower-case name, as in the Engine API.
         @JsonValue
         public String word() {
             return name().toLowerCase(Locale.ROOT);
         }
 
+        /// Parses the name of a node state, ignoring case.
+        ///
+        /// @throws IllegalArgumentException if the name is unknown
         @JsonCreator
         public static State of(String word) {
             return valueOf(word.toUpperCase(Locale.ROOT));
         }
     }
 
-    /// The release of Panal that it runs; this one until it has said so.
+    /// Returns the Panal version that the node runs; this program's version until the node has reported.
     public String release() {
         return description().map(host -> host.engine().engineVersion()).orElse(Release.CURRENT);
     }

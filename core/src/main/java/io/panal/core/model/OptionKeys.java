@@ -6,10 +6,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// The keys that Docker 28.5 honours in each map of network options, and what Panal does with them.
+/// Lists the keys that Docker 28.5 supports in each map of network options, and whether Panal supports or rejects
+/// each key.
 ///
-/// A key has the fates of a field (docs/decisions/unknown-fields.md). Keys that are not listed here are stored and
-/// shown, and get a warning. Only requests are checked, never what is stored.
+/// Keys are handled like request fields (docs/decisions/unknown-fields.md). Unlisted keys are stored and shown,
+/// and cause a warning. Only requests are validated, never stored objects.
 public enum OptionKeys {
     BRIDGE("the bridge driver"),
     OVERLAY("the overlay driver"),
@@ -34,22 +35,27 @@ public enum OptionKeys {
         this.owner = owner;
     }
 
-    /// A key that Docker honours.
+    /// A network option that Docker supports, and that Panal either supports or rejects.
     public sealed interface Key {
+        /// Returns the full option key, such as `com.docker.network.driver.mtu`.
         String name();
 
+        /// A Docker network option that Panal supports.
         record Honoured(String name) implements Key {}
 
-        /// @param advice what to do, as the rest of a sentence
-        /// @param acceptedValues values that ask for what Panal does anyway, and are accepted
+        /// A Docker network option that Panal rejects.
+        ///
+        /// @param advice the advice that ends the error message
+        /// @param acceptedValues the values that match Panal's behaviour, and so are accepted
         record Refused(String name, String advice, List<String> acceptedValues) implements Key {}
     }
 
-    /// What takes the options, as the subject of a sentence.
+    /// Returns the component that takes the options, as a phrase for messages, such as "the bridge driver".
     public String owner() {
         return owner;
     }
 
+    /// Returns all options that Docker supports in this map, each marked as supported or rejected by Panal.
     public List<Key> keys() {
         return switch (this) {
             case BRIDGE -> concat(bridgeKeys(), ipFamilyKeys(), advertisementKeys());
@@ -118,7 +124,8 @@ public enum OptionKeys {
         return Stream.of(parts).flatMap(List::stream).toList();
     }
 
-    /// The error message for the first option that Docker honours and Panal does not. Empty values are accepted.
+    /// Returns the error message for the first option that Docker supports and Panal rejects. Empty values are
+    /// accepted.
     public Optional<String> refusal(Map<String, String> options) {
         for (Key key : keys()) {
             String value = options.getOrDefault(key.name(), "");
@@ -131,7 +138,7 @@ public enum OptionKeys {
         return Optional.empty();
     }
 
-    /// A sentence for each option that has no effect, in Docker too.
+    /// Returns a warning for each unknown option, which Docker ignores too; at most 20 warnings.
     public List<String> warnings(Map<String, String> options) {
         List<String> known = keys().stream().map(Key::name).toList();
         return new TreeMap<>(options)

@@ -8,9 +8,10 @@ import java.util.Optional;
 
 /// A published port of a service.
 ///
-/// @param name ends with `@ADDRESS` if only this address of the nodes has the port. Docker's clients drop fields that
-///     they do not know, and a label could be removed without the port
-/// @param publishedPort 1 to 65535; 0 lets the allocator choose one (from 30000)
+/// @param name the port's name, which ends with `@ADDRESS` if the port is bound to a single host address. The name
+///     holds the address because Docker's clients drop unknown fields, and a label could be removed without the
+///     port
+/// @param publishedPort the port number, 1 to 65535; 0 lets the allocator choose (from 30000)
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 public record PortConfig(
         String name,
@@ -23,7 +24,7 @@ public record PortConfig(
         int publishedPort,
 
         PublishMode publishMode) {
-    /// A user writes this address to open a port that had another one.
+    /// The wildcard address, with which a user reopens on all addresses a port that was bound to a single address.
     public static final String ALL_ADDRESSES = "0.0.0.0";
 
     public PortConfig {
@@ -32,16 +33,17 @@ public record PortConfig(
         publishMode = publishMode == null ? PublishMode.INGRESS : publishMode;
     }
 
+    /// Returns a copy with another published port number.
     public PortConfig withPublishedPort(int port) {
         return new PortConfig(name, protocol, targetPort, port, publishMode);
     }
 
-    /// The name of a port that is published on an address.
+    /// Returns the port name `NAME@ADDRESS`, which binds the published port to that host address.
     public static String nameWithAddress(String name, String address) {
         return name + "@" + address;
     }
 
-    /// The only address on which a port with this name is published; empty text for all addresses.
+    /// Returns the bind address encoded in a port name; an empty string means all addresses.
     public static String addressIn(String name) {
         return parseAddressSuffix(name).filter(address -> !address.equals(ALL_ADDRESSES)).orElse("");
     }
@@ -51,17 +53,18 @@ public record PortConfig(
         return at < 0 ? Optional.empty() : Optional.of(name.substring(at + 1));
     }
 
-    /// The only address on which it is published; empty text for all addresses.
+    /// Returns the host address to which the port is bound; an empty string means all addresses.
     public String address() {
         return addressIn(name);
     }
 
-    /// The address in its name, even if that is [#ALL_ADDRESSES].
+    /// Returns the bind address written in the port's name, even if that is [#ALL_ADDRESSES].
     public Optional<String> explicitAddress() {
         return parseAddressSuffix(name);
     }
 
-    /// Whether one node cannot have both ports. A port without a number will get a free one.
+    /// Returns whether the two ports conflict on the same node. A port without a number gets a free number later,
+    /// and so never conflicts.
     public boolean overlaps(PortConfig other) {
         return publishedPort != 0
                 && publishedPort == other.publishedPort
@@ -71,38 +74,48 @@ public record PortConfig(
                         || address().equals(other.address()));
     }
 
-    /// Whether two services cannot have both ports. In host mode they can, on different nodes.
+    /// Returns whether two services cannot publish these two ports. Two ports in host mode can coexist on
+    /// different nodes.
     public boolean conflictsAcrossServices(PortConfig other) {
         return overlaps(other) && (publishMode != PublishMode.HOST || other.publishMode != PublishMode.HOST);
     }
 
-    /// The transport protocol.
+    /// The transport protocol of a published port.
     public enum Protocol {
         TCP,
         UDP,
         SCTP;
 
+        /// Returns the protocol's lower-case name, as in the Engine API.
         @JsonValue
         public String word() {
             return name().toLowerCase(Locale.ROOT);
         }
 
+        /// Parses a protocol name, ignoring case; an empty string means TCP.
+        ///
+        /// @throws IllegalArgumentException if the name is unknown
         @JsonCreator
         public static Protocol of(String word) {
             return word.isEmpty() ? TCP : valueOf(word.toUpperCase(Locale.ROOT));
         }
     }
 
-    /// Whether every node accepts connections for the port, or only the task's own node.
+    /// Selects where a published port accepts connections: on every node (the ingress routing mesh), or only on
+    /// the task's node.
     public enum PublishMode {
         INGRESS,
         HOST;
 
+        /// Returns the mode's lower-case name, as in the Engine API.
         @JsonValue
         public String word() {
             return name().toLowerCase(Locale.ROOT);
         }
 
+        /// Parses a publish mode, ignoring case; an empty string means ingress.
+        ///
+        /// @throws IllegalArgumentException if the name is unknown
         @JsonCreator
         public static PublishMode of(String word) {
             return word.isEmpty() ? INGRESS : valueOf(word.toUpperCase(Locale.ROOT));

@@ -9,14 +9,14 @@ import java.time.temporal.ChronoUnit;
 import java.util.Objects;
 import java.util.Optional;
 
-/// One entry of `GET /panal/problems`.
+/// A current fault of the swarm or of an object, with cause and remedy, as listed by `GET /panal/problems`.
 ///
 /// @param id an id that stays the same as long as the problem lasts
-/// @param since the problem's beginning, by the clock of the node that has observed it
-/// @param cause one sentence that names the object
-/// @param cure advice; a command in it stands between backticks
-/// @param follows the id of the node or service whose problem explains this one; empty if there is none
-/// @param refersToTasks whether the cure only sends the reader to `panal service why`
+/// @param since the problem's start, by the clock of the observing node
+/// @param cause a single sentence that names the object
+/// @param cure the remedy for the user, with any command between backticks
+/// @param follows the id of the node or service whose problem is the root cause; empty if there is none
+/// @param refersToTasks whether the remedy only points to `panal service why`
 public record Problem(
         String id,
         Kind kind,
@@ -27,11 +27,14 @@ public record Problem(
         String cure,
         String follows,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean refersToTasks) {
-    /// @param type `swarm`, `node`, `service`, `volume`, `route`, `address` or `alert`
-    /// @param id the object's id; for a route, its service's id
+    /// The object that a problem affects.
+    ///
+    /// @param type the kind of object: `swarm`, `node`, `service`, `volume`, `route`, `address` or `alert`
+    /// @param id the object's id; for a route, the service's id
     public record Subject(String type, String id, String name) {
         public static final Subject SWARM = new Subject("swarm", "", "");
 
+        /// Returns the subject for a node, named by host name, or by id if the host name is unknown.
         public static Subject of(Node node) {
             return new Subject(
                     "node",
@@ -39,11 +42,12 @@ public record Problem(
                     node.hostname().isEmpty() ? node.id().value() : node.hostname());
         }
 
+        /// Returns the subject for a problem that affects a service.
         public static Subject of(Service service) {
             return new Subject("service", service.id().value(), service.spec().name());
         }
 
-        /// Such as `node/worker-1`.
+        /// Returns the type and name for display, such as `node/worker-1`.
         public String displayName() {
             return name.isEmpty() ? type : type + "/" + name;
         }
@@ -56,6 +60,7 @@ public record Problem(
         Objects.requireNonNull(since, "a problem needs a time");
     }
 
+    /// Creates the problem for an object's condition, with a stable id made of the object and the condition's key.
     public static Problem of(Subject object, Condition condition) {
         String owner = object.id().isEmpty() ? object.type() : object.type() + "/" + object.id();
         return new Problem(
@@ -70,33 +75,39 @@ public record Problem(
                 false);
     }
 
-    /// A node's own condition, whose cause lacks its name.
+    /// Creates the problem for a condition that a node has reported, and prefixes the cause with the node's name.
     public static Problem reportedBy(Subject node, Condition condition) {
         return of(node, condition.withCause("node %s: %s".formatted(node.name(), condition.cause())));
     }
 
+    /// Returns a copy whose cause and remedy are each cut to a single line of limited length.
     public Problem truncate(int charactersMax) {
         String briefCause = Printable.line(cause, charactersMax);
         String briefRemedy = Printable.line(cure, charactersMax);
         return new Problem(id, kind, severity, object, since, briefCause, briefRemedy, follows, refersToTasks);
     }
 
+    /// Returns a copy with another description of the fault.
     public Problem withCause(String other) {
         return new Problem(id, kind, severity, object, since, other, cure, follows, refersToTasks);
     }
 
+    /// Returns a copy flagged as having a remedy that only points to `panal service why`.
     public Problem withTaskReferral() {
         return new Problem(id, kind, severity, object, since, cause, cure, follows, true);
     }
 
+    /// Returns a copy marked as a consequence of a node's problem; an empty `node` clears the mark.
     public Problem withRootCause(Optional<Node> node) {
         return withRootCause(node.map(culprit -> culprit.id().value()).orElse(""));
     }
 
+    /// Returns a copy marked as a consequence of the problem of the node or service with this id.
     public Problem withRootCause(String objectId) {
         return new Problem(id, kind, severity, object, since, cause, cure, objectId, refersToTasks);
     }
 
+    /// Returns a copy with another severity and the same id.
     public Problem withSeverity(Severity other) {
         return new Problem(id, kind, other, object, since, cause, cure, follows, refersToTasks);
     }

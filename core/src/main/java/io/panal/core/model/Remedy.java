@@ -7,8 +7,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The cures that any node may name for a [Condition]. A worker may be hostile, and an administrator runs the commands
-/// in them, so the leader takes no other text from one.
+/// The allowlist of remedy messages that a node may report with a [Condition].
+///
+/// Workers are untrusted, and administrators run the commands in these messages, so the leader accepts no other
+/// remedy text from a worker.
 public enum Remedy {
     KILL_CONTAINERD("on that node, run `kill -9 $(cat %s)`: the daemon starts another, and containers keep running"),
     KILL_SHIM("on that node, run `kill -9 %d`, which ends its containers; services replace theirs"),
@@ -73,19 +75,22 @@ public enum Remedy {
 
     Remedy(String format) {
         this.format = format;
-        // A value is one word that means nothing to a shell, and no option.
+        // A value is a single word that has no shell metacharacters and cannot be read as an option.
         pattern = Pattern.compile(Stream.of(format.split("%(\\d\\$)?[sd]", -1))
                 .map(Pattern::quote)
                 .collect(Collectors.joining("([\\w/:][\\w/:.@+-]{0,255})")));
     }
 
+    /// Returns the remedy message with `values` inserted into the format's placeholders.
     public String text(Object... values) {
         return format.formatted(values);
     }
 
-    /// A worker's text if it is one of these cures, and otherwise [#ASK_NODE].
+    /// Returns a worker's remedy text if the text matches an allowed remedy, and otherwise the text of
+    /// [#ASK_NODE].
     ///
-    /// @param isHosted whether the service of this name has a task on that worker
+    /// @param isHosted whether the named service has a task on that worker, which remedies that update a service
+    ///     require
     public static String sanitize(String text, Predicate<String> isHosted) {
         for (Remedy remedy : values()) {
             Matcher values = remedy.pattern.matcher(text);

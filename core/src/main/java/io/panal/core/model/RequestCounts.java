@@ -1,13 +1,13 @@
 package io.panal.core.model;
 
-/// What became of some requests to a route.
+/// Counts the HTTP requests to a route by outcome.
 ///
-/// @param errors those with a status of 5xx
-/// @param timeouts those whose clients gave up before an answer began
-/// @param slow those that got a good answer after five seconds or more, as long polls do
-/// @param waitMillis how long they have all waited together, each until its answer began or its client left
+/// @param errors the requests with a 5xx status
+/// @param timeouts the requests whose client gave up before the response began
+/// @param slow the requests with a successful response after five seconds or more, such as long polls
+/// @param waitMillis the total wait of all requests, each until the response began or the client left
 public record RequestCounts(long requests, long errors, long timeouts, long slow, long waitMillis) {
-    /// Little enough that no sum overflows, whatever a worker says.
+    /// Caps each counter, so that adding up the values from untrusted workers cannot overflow.
     private static final long COUNTER_MAX = 1L << 52;
 
     public static final RequestCounts NONE = new RequestCounts(0, 0, 0, 0, 0);
@@ -20,6 +20,7 @@ public record RequestCounts(long requests, long errors, long timeouts, long slow
         waitMillis = Math.clamp(waitMillis, 0, COUNTER_MAX);
     }
 
+    /// Returns the totals of these counters and `other`.
     public RequestCounts plus(RequestCounts other) {
         return new RequestCounts(
                 requests + other.requests,
@@ -29,7 +30,7 @@ public record RequestCounts(long requests, long errors, long timeouts, long slow
                 waitMillis + other.waitMillis);
     }
 
-    /// From 0 to 1; 0 without requests.
+    /// Returns `count` as a fraction of all requests, from 0 to 1; 0 without requests.
     public double share(long count) {
         return (double) count / Math.max(1, requests);
     }

@@ -5,18 +5,20 @@ import io.panal.core.model.StackRecord.StackRelease;
 import java.util.List;
 import java.util.Optional;
 
-/// The settings of a service's tasks at one version of its spec. Tasks refer to it by id instead of copying it.
+/// The task settings of a version of a service's spec. Tasks refer to the revision by id instead of copying the
+/// spec.
 ///
-/// It exists while the service or one of its tasks refers to it. Only the ways to get the image can change.
+/// A revision exists while the service or any task refers to the revision. Of the settings, only the means of
+/// getting the image can change.
 ///
-/// @param hostPorts ports that each task publishes on its own node
-/// @param extensions settings of tasks beyond Docker's specification
-/// @param registryAuth the credentials for pulling the image; base 64, as the client sent it; empty if none
-/// @param managerDigest the digest of the image that a manager had under the spec's tag, for nodes that get none
-///     from a registry; empty if the spec has a digest or the manager had no such image
-/// @param isPrepared whether a task that is gone has run the `pre_start` commands that run once, and passed
-///     its dependencies
-/// @param history present if it belongs to no service, and only carries an entry of a stack's history
+/// @param hostPorts the ports that each task publishes in host mode
+/// @param extensions the task settings beyond Docker's specification
+/// @param registryAuth the credentials for pulling the image, in Base64 as sent by the client; empty if none
+/// @param managerDigest the digest of the image that a manager had under the spec's tag, for nodes that get no
+///     image from a registry; empty if the spec has a digest or the manager had no such image
+/// @param isPrepared whether a task, since deleted, has passed the dependencies and run the run-once `pre_start`
+///     commands
+/// @param history the entry of a stack's history; present only in a revision that belongs to no service
 public record Revision(
         Id<Revision> id,
         Meta meta,
@@ -35,7 +37,7 @@ public record Revision(
         hostPorts = List.copyOf(hostPorts);
     }
 
-    /// A revision of a service without settings beyond Docker's specification.
+    /// Creates a revision for a service without settings beyond Docker's specification.
     public Revision(
             Id<Revision> id,
             Meta meta,
@@ -46,6 +48,7 @@ public record Revision(
         this(id, meta, serviceId, spec, hostPorts, Optional.empty(), registryAuth, "", false, Optional.empty());
     }
 
+    /// Creates a revision that belongs to no service and only stores an entry of a stack's history.
     public static Revision forStackHistory(Id<Revision> id, String stack, StackRecord.Sized entry) {
         return new Revision(
                 id,
@@ -60,12 +63,13 @@ public record Revision(
                 Optional.of(entry));
     }
 
-    /// What the carriers of a stack's history have in place of a service's id.
+    /// Returns the pseudo service id, `stack/NAME`, of the revisions that store a stack's history.
     public static Id<Service> historyOwnerId(String stack) {
         return new Id<>(STACK_OWNER_PREFIX + stack);
     }
 
-    /// Also true if a manager of Panal 0.2.0 has dropped the entry.
+    /// Returns whether this revision was created to store stack history, even if a manager of Panal 0.2.0 has
+    /// since dropped the entry.
     public boolean isStackHistory() {
         return serviceId.value().startsWith(STACK_OWNER_PREFIX);
     }
@@ -75,41 +79,48 @@ public record Revision(
         return serviceId.value().substring(STACK_OWNER_PREFIX.length());
     }
 
+    /// Returns the stack release stored in this revision; empty for a service's revision or another kind of
+    /// history entry.
     public Optional<StackRelease> release() {
         return history.isPresent() && history.get().content() instanceof StackRelease release
                 ? Optional.of(release)
                 : Optional.empty();
     }
 
-    /// Whether tasks of this revision also match another spec of the service.
+    /// Returns whether a service spec has the same task settings as this revision, so that existing tasks need no
+    /// replacement.
     public boolean matches(ServiceSpec other) {
         return spec.equals(other.taskTemplate())
                 && hostPorts.equals(other.hostPorts())
                 && extensions.equals(other.extensions().taskExtensions());
     }
 
-    /// Whether a rollback needs this revision, because nothing else has its login, or the image that its tag
-    /// meant.
+    /// Returns whether a rollback of the service needs this revision, as the only record of the previous spec's
+    /// registry credentials or resolved image digest.
     public boolean isKeptForRollbackOf(Service service) {
         return !(managerDigest.isEmpty() && registryAuth.isEmpty())
                 && service.previousSpec().filter(this::matches).isPresent();
     }
 
-    /// The image's name as the spec has it; empty if there is none.
+    /// Returns the image reference as written in the spec; empty if there is none.
     public String imageName() {
         return spec.image();
     }
 
+    /// Returns a copy with other Base64 credentials for pulling the image.
     public Revision withRegistryAuth(String credentials) {
         return new Revision(
                 id, meta, serviceId, spec, hostPorts, extensions, credentials, managerDigest, isPrepared, history);
     }
 
+    /// Returns a copy with the digest of the image that a manager has under the spec's tag.
     public Revision withManagerDigest(String digest) {
         return new Revision(
                 id, meta, serviceId, spec, hostPorts, extensions, registryAuth, digest, isPrepared, history);
     }
 
+    /// Returns a copy which records that a task has passed the dependencies and run the run-once `pre_start`
+    /// commands.
     public Revision markPrepared() {
         return new Revision(
                 id, meta, serviceId, spec, hostPorts, extensions, registryAuth, managerDigest, true, history);

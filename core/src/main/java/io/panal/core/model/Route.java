@@ -12,25 +12,30 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// A host name and a path that every node answers by HTTPS, and the port of the service's tasks behind them.
+/// Maps a host name and path, which every node's proxy serves over HTTPS, to a port of a service's tasks.
 ///
-/// The constructor accepts only characters that mean nothing in a proxy's configuration, also from a leader's orders.
+/// The constructor accepts only characters with no special meaning in the proxy's configuration, even in routes
+/// sent by the leader.
 ///
-/// @param host the host name in lower case; `*.example.com` stands for one more label; or [#ANY_HOST]
-/// @param path whole segments such as `/api/v1`; empty for all paths that no other route has. `/api*` also covers
-///     `/apiary`, and `/api$` covers nothing below it
-/// @param allowsTunnels see [Label#HTTPS_TUNNELS]; not a rule, because nodes of 0.2.0 could not read a new one
+/// @param host the host name in lower case, or [#ANY_HOST]; in `*.example.com`, the wildcard matches a single DNS
+///     label
+/// @param path the prefix in whole segments, such as `/api/v1`; empty for all paths that no other route has.
+///     `/api*` also matches `/apiary`, and `/api$` matches no subpath
+/// @param allowsTunnels whether [Label#HTTPS_TUNNELS] is set; not a rule, because nodes of 0.2.0 could not read a
+///     new kind of rule
 public record Route(
         String host,
         String path,
         int port,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<RouteRule> rules,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean allowsTunnels) {
-    /// The host of a route that gets the requests which match no route of their own host.
+    /// The host of a catch-all route, which receives the requests that match no route of the requested host.
     public static final String ANY_HOST = "*";
-    /// The name in the certificate for [#ANY_HOST], which clients get if their host has no certificate.
+    /// The host name in the default certificate, which belongs to the [#ANY_HOST] routes and is presented when the
+    /// requested host has no certificate.
     public static final String DEFAULT_CERTIFICATE_HOST = "default.panal.internal";
-    /// The first release that reads a route for which [#hasExtendedName] is true.
+    /// The first Panal release that accepts routes with a catch-all host, or with any of `+@:=` in the path. See
+    /// [#hasExtendedName].
     public static final String EXTENDED_RELEASE = "0.3.1";
 
     private static final Pattern EXTENDED_CHARACTER = Pattern.compile("[+@:=]");
@@ -38,13 +43,16 @@ public record Route(
     private static final Pattern PATH = Pattern.compile("(/(?!\\.{1,2}(/|$))[A-Za-z0-9._~+@:=-]++)*+(/?(?<=.)[*$])?");
     private static final Pattern ENTRY = Pattern.compile("([^/:]*+)([^:]*+):([0-9]{1,5})");
     private static final int RULES_MAX = 64;
-    /// HAProxy keeps 8 KB of a buffer free for them.
+    /// Limits the total length of the headers that a route sets. HAProxy reserves 8 KB of each buffer for added
+    /// headers.
     private static final int HEADER_CHARACTERS_MAX = 6000;
     private static final long SERVICE_RULE_CHARACTERS_MAX = 500_000;
 
     private static final int HOST_CHARACTERS_MAX = 253;
     private static final int PATH_CHARACTERS_MAX = 200;
 
+    /// Validates the host, path, port and the size of the rules.
+    ///
     /// @throws IllegalArgumentException with a message for the user
     public Route {
         if (!host.equals(ANY_HOST)) {
@@ -75,7 +83,10 @@ public record Route(
                 "%s is no path: write segments of letters, digits and ._~- such as /api/v1".formatted(quoteForMessage(path)));
     }
 
-    /// Each route has its own rules in the leader and in every node's orders. Call this before making them.
+    /// Rejects a service whose routes have more than 500,000 characters of rules in total.
+    ///
+    /// Call this method before building the rules, because each route has a separate copy in the leader and in
+    /// every node's orders.
     ///
     /// @param characters the length of the labels and passwords behind a service's rules, counted once for each
     ///     route
@@ -88,24 +99,29 @@ public record Route(
         }
     }
 
-    /// For [#validateTotalRuleSize].
+    /// Returns the total length of the elements as strings, as input for [#validateTotalRuleSize].
     public static long totalLength(Stream<?> texts) {
         return texts.mapToLong(text -> text.toString().length()).sum();
     }
 
-    /// A route without rules.
+    /// Creates a route without rules or tunnels.
     public Route(String host, String path, int port) {
         this(host, path, port, List.of(), false);
     }
 
+    /// Returns a copy with the proxy rules replaced.
     public Route withRules(List<RouteRule> others) {
         return new Route(host, path, port, others, allowsTunnels);
     }
 
+    /// Returns a copy that allows or forbids `CONNECT` and upgrades to protocols other than WebSocket.
     public Route withTunnels(boolean areAllowed) {
         return new Route(host, path, port, rules, areAllowed);
     }
 
+    /// Validates a route's host: `localhost`, or a lower-case DNS name with a domain and an optional leading
+    /// wildcard.
+    ///
     /// @throws IllegalArgumentException with a message for the user
     public static void requireHost(String host) {
         List<String> labels = List.of((host.startsWith("*.") ? host.substring(2) : host).split("\\.", -1));
@@ -119,7 +135,7 @@ public record Route(
         }
     }
 
-    /// A route as a person writes it: the host in any case, and the path with or without a slash at its end.
+    /// Creates a route after converting the host to lower case and removing a trailing slash from the path.
     ///
     /// @throws IllegalArgumentException with a message for the user
     static Route fromUserInput(String host, String path, int port) {
@@ -131,7 +147,7 @@ public record Route(
                 host.toLowerCase(Locale.ROOT), path.endsWith("/") ? path.substring(0, path.length() - 1) : path, port);
     }
 
-    /// Reads the value of [Label#HTTPS].
+    /// Parses the value of [Label#HTTPS]: comma-separated routes such as `example.com/api:9000`.
     ///
     /// @throws IllegalArgumentException with a message for the user
     public static List<Route> parse(String text) {
@@ -150,7 +166,10 @@ public record Route(
         return distinct(routes);
     }
 
-    /// @throws IllegalArgumentException if a name leads to two ports
+    /// Returns the routes without exact duplicates.
+    ///
+    /// @throws IllegalArgumentException if different routes, such as routes to two ports, claim the same host and
+    ///     path
     static List<Route> distinct(List<Route> routes) {
         Map<String, Route> byKey = new LinkedHashMap<>();
         for (Route route : routes) {
@@ -169,17 +188,18 @@ public record Route(
         return "\"" + Printable.line(text, 100) + "\"";
     }
 
-    /// Host and path, which belong to one service.
+    /// Returns host and path, such as `example.com/api`. Each such name belongs to a single service.
     public String name() {
         return host + path;
     }
 
-    /// Returns whether the route's host is [#ANY_HOST].
+    /// Returns whether this is a catch-all route, whose host is [#ANY_HOST].
     public boolean matchesAnyHost() {
         return host.equals(ANY_HOST);
     }
 
-    /// Returns whether the host or the path is one that only Traefik's rules can give. Older nodes reject it.
+    /// Returns whether the route has the catch-all host, or any of `+@:=` in the path. Only Traefik rules produce
+    /// such routes, which nodes older than [#EXTENDED_RELEASE] reject.
     public boolean hasExtendedName() {
         return matchesAnyHost() || EXTENDED_CHARACTER.matcher(path).find();
     }
@@ -205,22 +225,27 @@ public record Route(
         return rules.stream().filter(RouteRule.Exclude.class::isInstance).map(RouteRule.Exclude.class::cast);
     }
 
-    /// Returns whether one path matches all that another does. Both are empty, or end with `*` or `$`.
+    /// Returns whether the path pattern `outer` matches every request that `inner` matches. Each pattern must be
+    /// empty (all paths), or end with `*` (prefix) or `$` (exact path).
     public static boolean includes(String outer, String inner) {
         return pathKey(inner).startsWith(pathKey(outer));
     }
 
-    /// Returns what follows the host in the key of a path that is empty, or ends with `*` or `$`.
+    /// Converts a path pattern to the path part of a lookup key (see [#keys]): `/api*` becomes `/api`, and `/api$`
+    /// becomes `/api?`.
+    ///
+    /// @param path a pattern that is empty, or ends with `*` or `$`
     public static String pathKey(String path) {
         return path.replace("*", "").replace('$', '?');
     }
 
-    /// The path without `*` or `$`.
+    /// Returns the path without a trailing `*` or `$`.
     public String plainPath() {
         return path.endsWith("*") || path.endsWith("$") ? path.substring(0, path.length() - 1) : path;
     }
 
-    /// A request belongs to the route with the longest key that begins its `HOST/PATH?`.
+    /// Returns the prefixes by which requests are matched to this route. A request belongs to the route with the
+    /// longest key that is a prefix of `HOST/PATH?`.
     public List<String> keys() {
         String start = host + plainPath();
         if (path.endsWith("*")) {
@@ -229,7 +254,8 @@ public record Route(
         return path.endsWith("$") ? List.of(start + "?") : List.of(start + "/", start + "?");
     }
 
-    /// For people, in the words of the labels, and without values that may be secret.
+    /// Returns the distinct names of the rules for display, as spelled in the labels, without values that may be
+    /// secret.
     public List<String> ruleNames() {
         return rules.stream()
                 .map(rule -> switch (rule) {
@@ -254,15 +280,18 @@ public record Route(
                 .toList();
     }
 
+    /// Returns whether the route restricts access by client network, password or auth service.
     public boolean isGuarded() {
         return rules.stream().anyMatch(RouteRule::isGuard);
     }
 
-    /// Whether a host is below a domain that no public authority certifies (RFC 6761, and ICANN's `.internal`).
+    /// Returns whether a host is under a domain for which no public CA issues certificates (RFC 6761, and ICANN's
+    /// `.internal`).
     public static boolean isPrivate(String host) {
         return privateDomains().contains(host.substring(host.lastIndexOf('.') + 1));
     }
 
+    /// Returns the top-level domains for which no public CA issues certificates.
     public static List<String> privateDomains() {
         return List.of("test", "localhost", "internal");
     }

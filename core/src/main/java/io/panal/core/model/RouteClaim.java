@@ -7,24 +7,31 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// The routes that a service's labels ask for. [io.panal.core.route.RouteResolver] adds what they need of others.
+/// The HTTPS routes that a service's labels request. [io.panal.core.route.RouteResolver] later resolves the
+/// references to other objects.
 ///
-/// @param isOfTraefik whether they come from Traefik's labels, which count only if [HttpsSettings] says so
-/// @param problem why there are no routes, or why they refuse everybody; empty if all is well
-/// @param routers the routers of Traefik whose rule can be read. With a problem, the ports of their routes mean
-///     nothing
-/// @param warnings what Traefik does and Panal does not; none of it keeps a client out
+/// @param isOfTraefik whether the routes come from Traefik's labels, which apply only if enabled in
+///     [HttpsSettings]
+/// @param problem the reason why there are no routes, or why the routes reject every client; empty if there is no
+///     problem
+/// @param routers the Traefik routers whose rule can be parsed. If there is a problem, the ports of these routes
+///     are meaningless
+/// @param warnings the Traefik features that Panal ignores, none of which restricts access
 public record RouteClaim(
         List<Route> routes, boolean isOfTraefik, String problem, List<Router> routers, List<String> warnings) {
     public static final RouteClaim NONE = new RouteClaim(List.of(), false, "", List.of());
 
-    /// One of the warnings. It matters only with several tasks.
+    /// The warning that Traefik's sticky sessions are unsupported, which matters only for a service with several
+    /// tasks.
     public static final String NOT_STICKY =
             "sticky sessions have no effect: run one task, or let the tasks share their sessions";
 
-    /// @param vagueHosts for each part of the rule that gives no route, the words that a host needs to match it
-    /// @param priority the highest wins in Traefik
-    /// @param needsGuard whether labels of Traefik 1 protect it
+    /// A Traefik router, with the routes derived from the router's rule.
+    ///
+    /// @param vagueHosts the substrings that a host must contain to match, for each part of the rule that yields
+    ///     no route
+    /// @param priority the priority; the highest wins in Traefik
+    /// @param needsGuard whether Traefik 1 labels restrict access to the router
     public record Router(
             List<Route> routes,
             List<List<String>> vagueHosts,
@@ -34,7 +41,9 @@ public record RouteClaim(
             boolean hasTls,
             String tlsOptions,
             boolean needsGuard) {
-        /// @param options the options, by their names in lower case; a priority must be a number
+        /// Parses a Traefik router's options. The priority defaults to the length of the rule.
+        ///
+        /// @param options the options, by lower-case name; a priority must be a number
         public static Router of(Map<String, String> options, int port, boolean needsGuard) {
             String text = options.getOrDefault("rule", "");
             var rule = new TraefikRule(text, port);
@@ -51,12 +60,12 @@ public record RouteClaim(
                     needsGuard);
         }
 
-        /// Returns this router with other routes.
+        /// Returns a copy of this Traefik router with the routes replaced.
         public Router withRoutes(List<Route> newRoutes) {
             return new Router(newRoutes, vagueHosts, priority, entryPoints, middlewares, hasTls, tlsOptions, needsGuard);
         }
 
-        /// Returns this router with routes that connect to the tasks by TLS.
+        /// Returns a copy of this Traefik router whose routes make the proxy connect to the tasks over TLS.
         public Router withBackendTls() {
             return withRoutes(routes.stream()
                     .map(route ->
@@ -65,17 +74,20 @@ public record RouteClaim(
                     .toList());
         }
 
-        /// Returns whether the routes of a rule cover exactly what the rule does.
+        /// Returns whether Panal can translate a Traefik router rule to routes that match exactly the same
+        /// requests.
         public static boolean isRuleSupported(String rule) {
             return new TraefikRule(rule, 1).isUnderstood();
         }
 
-        /// Returns whether the router can affect routes with which it shares no key.
+        /// Returns whether this Traefik router can affect routes that share no lookup key ([Route#keys]) with
+        /// the router. This is the case for hosts that are not known exactly, a catch-all host, and paths with
+        /// any of `+@:=`.
         public boolean mayOverlapOtherKeys() {
             return !vagueHosts.isEmpty() || routes.stream().anyMatch(Route::hasExtendedName);
         }
 
-        /// Whether it may get requests for a host beside those of its routes.
+        /// Returns whether a part of the rule that yields no route may match requests for `host`.
         public boolean mayMatch(String host) {
             return vagueHosts.stream().anyMatch(words -> words.stream().allMatch(host::contains));
         }
@@ -87,12 +99,13 @@ public record RouteClaim(
         warnings = List.copyOf(warnings);
     }
 
-    /// A claim without warnings.
+    /// Creates a claim without warnings.
     public RouteClaim(List<Route> routes, boolean isOfTraefik, String problem, List<Router> routers) {
         this(routes, isOfTraefik, problem, routers, List.of());
     }
 
-    /// Returns the claim of some routers, which is refused if one name leads to two ports.
+    /// Creates a claim for the routes of the given Traefik routers. If the same host and path lead to two ports,
+    /// the claim has an error message and no routes.
     public static RouteClaim ofRouters(List<Router> routers, List<String> warnings) {
         try {
             List<Route> routes = Route.distinct(routers.stream()
@@ -105,8 +118,10 @@ public record RouteClaim(
         }
     }
 
-    /// Returns this claim together with the routers of Traefik's files that lead to the same service. Panal's
-    /// own label replaces those too.
+    /// Returns this claim extended by the routers from Traefik's configuration files that target the same service.
+    ///
+    /// A claim from Panal's own route label stays unchanged, because that label overrides these routers too. A
+    /// claim whose routers were rejected also stays unchanged.
     public RouteClaim withFileRouters(List<Router> fileRouters) {
         boolean takesRouters = equals(NONE) || (isOfTraefik && (problem.isEmpty() || routers.isEmpty()));
         return takesRouters && !fileRouters.isEmpty()
@@ -114,20 +129,24 @@ public record RouteClaim(
                 : this;
     }
 
+    /// Returns a claim without routes, with `reason` as the problem. The Traefik routers are kept.
     public RouteClaim withRejection(String reason) {
         return new RouteClaim(List.of(), isOfTraefik, reason, routers);
     }
 
-    /// Nothing, if a swarm with these settings does not read its labels.
+    /// Returns this claim, or [#NONE] if the claim comes from Traefik's labels and the settings disable these
+    /// labels.
     public RouteClaim effectiveUnder(HttpsSettings settings) {
         return isOfTraefik && !settings.readsTraefikLabels() ? NONE : this;
     }
 
+    /// Returns the distinct host names of the requested routes.
     public List<String> hosts() {
         return routes.stream().map(Route::host).distinct().toList();
     }
 
-    /// The auth services in a service's labels, also those of middlewares that only other services use.
+    /// Returns the forward-auth targets in a service's labels, including targets of Traefik middlewares that only
+    /// other services use.
     public static List<RouteRule.ForwardAuth> authServices(Map<String, String> labels, boolean readsTraefik) {
         Stream<RouteRule.ForwardAuth> parsed = readsTraefik
                 ? TraefikMiddleware.allOf(labels).values().stream()

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 
-/// The types of the labels about routes, and the routes that their values add up to.
+/// Defines the value types of the `io.panal.https*` labels, and builds a service's routes from the parsed values.
 record RouteLabels(Settings settings) {
     static final ValueType<List<Route>> ROUTES = new ValueType<>(
             "names with ports", "shop.example.com:8080", "[^:,]+:[0-9]+\\s*(,[^:,]+:[0-9]+\\s*)*", Route::parse);
@@ -34,8 +34,10 @@ record RouteLabels(Settings settings) {
             HttpsSettings.LETS_ENCRYPT,
             "https://([A-Za-z0-9.-]+|\\[[0-9A-Fa-f:]+\\])(:[0-9]{1,5})?(/[\\w./~=?&-]*)?");
 
-    /// Panal's own label replaces all of Traefik's. The routes lack their passwords, and their auth service has its
-    /// name as it is written.
+    /// Builds the routes that a service's labels request. If `io.panal.https` is set, all Traefik labels are
+    /// ignored.
+    ///
+    /// The routes have no passwords yet, and the name of the auth service is still unresolved.
     RouteClaim buildClaim(Map<String, String> labels) {
         String key = Label.HTTPS.key();
         if (!labels.containsKey(key)) {
@@ -48,13 +50,14 @@ record RouteLabels(Settings settings) {
                 .orElseGet(() -> new RouteClaim(routes.orElseThrow(), false, "", List.of()));
     }
 
+    /// Adds the rules from the other labels to the declared routes, and appends the redirect routes.
     private List<Route> buildRoutes(List<Route> declared, Map<String, String> labels) {
         String redirects = Label.HTTPS_REDIRECT_FROM.key();
         List<String> hosts = settings.find(Label.HTTPS_REDIRECT_FROM).orElse(List.of());
         long weight = Route.totalLength(labels.entrySet().stream()
                 .filter(label -> label.getKey().startsWith(Label.HTTPS + ".") && !redirects.equals(label.getKey())));
         Route.validateTotalRuleSize((declared.size() + hosts.size()) * weight);
-        // First, so that refusals have the headers too.
+        // Response headers come first, so that rejections have the headers too.
         List<RouteRule> leadingRules = headerRules(Label.HTTPS_RESPONSE_HEADER, RouteRule.ResponseHeader::new);
         settings.find(Label.HTTPS_ALLOW).ifPresent(leadingRules::add);
         settings.find(Label.HTTPS_RATE_LIMIT).ifPresent(leadingRules::add);

@@ -2,21 +2,24 @@ package io.panal.core.model;
 
 import java.util.stream.Stream;
 
-/// How the routes of one service find another service. The state has an index of these.
+/// The kinds of names through which a service's routes refer to other services. The cluster state indexes services
+/// by each kind.
 public enum RouteLink {
-    /// The names of the middlewares that it defines.
+    /// The names of the Traefik middlewares that a service defines.
     DEFINES,
-    /// The names of the auth services in its labels.
+    /// The names of the forward-auth services in a service's labels.
     ASKS,
-    /// The names of its auth services and of its dependencies. The index also has those of its previous spec.
+    /// The names of a service's forward-auth services and dependencies. The index also covers the previous spec.
     NEEDS,
-    /// Its name, and its aliases in networks.
+    /// A service's own name and network aliases.
     IS_CALLED,
-    /// The [Route#keys] of its routers of Traefik, and [#ANY_HOST] if these may cover more.
+    /// The [Route#keys] of a service's Traefik routers, and [#ANY_HOST] if the routers may match further hosts.
     COVERS;
 
+    /// The index key for a Traefik router whose hosts cannot be enumerated.
     public static final String ANY_HOST = "?";
 
+    /// Returns the names under which a service spec is indexed for this kind of link.
     public Stream<String> namesOf(ServiceSpec spec) {
         return switch (this) {
             case DEFINES -> TraefikMiddleware.allOf(spec.labels()).keySet().stream();

@@ -9,19 +9,22 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// One thing that the proxy does with the requests of a [Route]. A route's rules run in their order.
+/// A processing step that the proxy applies to the requests of a [Route], like a Traefik middleware. A route's
+/// rules run in order.
 ///
-/// The constructors throw `IllegalArgumentException` with a message for the user, also for a leader's orders.
+/// The constructors validate all values, even values sent by the leader, and throw `IllegalArgumentException` with
+/// a message for the user.
 @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
 public sealed interface RouteRule {
-    /// A rule must fit into one of HAProxy's buffers, also when each character is escaped.
+    /// Limits the length of a rule, which must fit into an HAProxy buffer even with every character escaped.
     int CHARACTERS_MAX = 4000;
 
-    /// Whether it keeps clients out.
+    /// Returns whether the rule restricts access: an IP allowlist, basic authentication or forward authentication.
     default boolean isGuard() {
         return this instanceof Allow || this instanceof Passwords || this instanceof ForwardAuth;
     }
 
+    /// Returns the length of the header name and value that the rule sets; 0 for other kinds of rules.
     default int headerCharacters() {
         if (this instanceof RequestHeader(String name, String value)) {
             return name.length() + value.length();
@@ -29,7 +32,7 @@ public sealed interface RouteRule {
         return this instanceof ResponseHeader(String name, String value) ? name.length() + value.length() : 0;
     }
 
-    /// Clients outside these networks get 403.
+    /// An IP allowlist: clients outside these networks get status 403.
     record Allow(List<String> networks) implements RouteRule {
         private static final String BYTE = "(25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])";
         private static final Pattern IPV4 = Pattern.compile("(%1$s\\.){3}%1$s(/(3[0-2]|[12]?[0-9]))?".formatted(BYTE));
@@ -47,9 +50,9 @@ public sealed interface RouteRule {
         }
     }
 
-    /// A token bucket for each client on each node; a request without a token gets 429.
+    /// A token bucket for each client on each node; a request without a token gets status 429.
     ///
-    /// @param interval between two new tokens
+    /// @param interval the time between two new tokens
     /// @param burst the size of the bucket
     record RateLimit(Duration interval, int burst) implements RouteRule {
         public RateLimit {
@@ -59,7 +62,7 @@ public sealed interface RouteRule {
         }
     }
 
-    /// Sends the client to the same path and query of another host.
+    /// Redirects the client to the same path and query on another host.
     ///
     /// @param status the status for GET; other methods get 308 for 301, and 307 for 302
     record Redirect(String host, int status) implements RouteRule {
@@ -69,13 +72,14 @@ public sealed interface RouteRule {
         }
     }
 
-    /// Basic authentication (RFC 7617).
+    /// Requires HTTP basic authentication (RFC 7617).
     ///
-    /// @param users lines of htpasswd; nobody gets in if there are none
-    /// @param userHeader tells the application the user's name; may be empty
+    /// @param users the htpasswd lines; if empty, every client is rejected
+    /// @param userHeader the header that passes the user's name to the application; may be empty
     record Passwords(List<String> users, String realm, String userHeader) implements RouteRule {
         private static final int USERS_MAX = 1000;
-        /// Costs are limited, because all routes of a node share the thread that checks them.
+        /// Matches an htpasswd line with a supported hash. The hash cost is limited, because all routes of a
+        /// node share the thread that verifies passwords.
         private static final Pattern HTPASSWD_LINE = Pattern.compile("[^:\\p{Cntrl}]{1,255}:("
                 + "\\$2[aby]\\$(0[4-9]|1[0-4])\\$[./A-Za-z0-9]{53}"
                 + "|\\$(apr1|1|[56](\\$rounds=[0-9]{1,6})?)\\$[./A-Za-z0-9]{1,16}\\$[./A-Za-z0-9]{22,86}"
@@ -105,11 +109,11 @@ public sealed interface RouteRule {
         }
     }
 
-    /// Asks another service about each request. A status of 2xx lets it pass, and any other answer goes to the
-    /// client.
+    /// Delegates the authorization of each request to another service. A 2xx status lets the request pass, and any
+    /// other response is returned to the client.
     ///
-    /// @param path the path with its query
-    /// @param headers the headers of the answer, which replace those of the request
+    /// @param path the path, including any query
+    /// @param headers the headers of the auth response that replace the request's headers
     record ForwardAuth(String service, int port, String path, List<String> headers) implements RouteRule {
         private static final Pattern ADDRESS = Pattern.compile("(?:http://)?([\\w-]++)(?::([0-9]{1,5}))?(/.*)?");
 
@@ -131,12 +135,13 @@ public sealed interface RouteRule {
             return new ForwardAuth(parts.group(1), port, Objects.requireNonNullElse(parts.group(3), "/"), headers);
         }
 
+        /// Returns a copy that targets the auth service under another name.
         public ForwardAuth withService(String name) {
             return new ForwardAuth(name, port, path, headers);
         }
     }
 
-    /// Removes the first of these that begins the path, and names it in `X-Forwarded-Prefix`.
+    /// Removes the first matching prefix from the request path, and passes that prefix in `X-Forwarded-Prefix`.
     record StripPrefix(List<String> prefixes) implements RouteRule {
         public StripPrefix {
             prefixes = List.copyOf(prefixes);
@@ -145,7 +150,9 @@ public sealed interface RouteRule {
         }
     }
 
-    /// @param value empty removes the header
+    /// Sets a header on each request.
+    ///
+    /// @param value the new value; empty removes the header
     record RequestHeader(String name, String value) implements RouteRule {
         public RequestHeader {
             requireHeader(name);
@@ -153,7 +160,9 @@ public sealed interface RouteRule {
         }
     }
 
-    /// @param value empty removes the header
+    /// Sets a header on each response.
+    ///
+    /// @param value the new value; empty removes the header
     record ResponseHeader(String name, String value) implements RouteRule {
         public ResponseHeader {
             requireHeader(name);
@@ -161,7 +170,7 @@ public sealed interface RouteRule {
         }
     }
 
-    /// Puts this before the path.
+    /// Prepends a prefix to the request path.
     @Since("0.3.0")
     record AddPrefix(String prefix) implements RouteRule {
         public AddPrefix {
@@ -169,10 +178,13 @@ public sealed interface RouteRule {
         }
     }
 
-    /// Answers a browser's preflight itself, and lets pages of these origins read the other answers.
+    /// Responds to CORS preflight requests in the proxy, and lets pages from the listed origins read the other
+    /// responses.
     ///
-    /// @param origins the origins; `*` stands for all, and `.DOMAIN` for its subdomains by HTTPS
-    /// @param methods the value of its header, as are `headers` and `exposed`; empty for none
+    /// @param origins the allowed origins; `*` stands for all, and `.DOMAIN` for the domain's subdomains over
+    ///     HTTPS
+    /// @param methods the value of the corresponding CORS header, as are `headers` and `exposed`; empty to omit
+    ///     the header
     @Since("0.3.0")
     record Cors(
             List<String> origins,
@@ -188,12 +200,13 @@ public sealed interface RouteRule {
         }
     }
 
-    /// gzip, for types of text that are no streams.
+    /// Compresses responses with gzip, for textual content types that are not streams.
     record Compress() implements RouteRule {}
 
-    /// Responds with 404 to the requests for some hosts and paths, and with 400 to other spellings of the paths.
+    /// Excludes hosts and paths from a route. The proxy responds to such requests with 404, and to alternative
+    /// spellings of the paths with 400.
     ///
-    /// @param paths the paths as in [Route#path], each with `*` or `$` at its end
+    /// @param paths the path patterns as in [Route#path], each ending with `*` or `$`
     @Since("0.3.1")
     record Exclude(List<String> hosts, List<String> paths) implements RouteRule {
         public Exclude {
@@ -205,9 +218,9 @@ public sealed interface RouteRule {
         }
     }
 
-    /// Replaces the beginning of a path, and names the original path in `X-Replaced-Path`.
+    /// Replaces a prefix of the request path, and passes the original path in the `X-Replaced-Path` header.
     ///
-    /// @param repeated a text whose repetitions after the prefix are replaced too; may be empty
+    /// @param repeated a string whose repetitions after the prefix are replaced too; may be empty
     /// @param needsBoundary whether a slash or the end of the path must follow the prefix
     @Since("0.3.1")
     record ReplacePrefix(String prefix, String repeated, boolean needsBoundary, String replacement)
@@ -219,11 +232,11 @@ public sealed interface RouteRule {
         }
     }
 
-    /// Connects to the tasks by TLS, without verifying their certificates.
+    /// Makes the proxy connect to the tasks over TLS, without verifying the tasks' certificates.
     @Since("0.3.1")
     record BackendTls() implements RouteRule {}
 
-    /// Serves requests on port 80 instead of redirecting them to HTTPS.
+    /// Makes the proxy serve the route over plain HTTP on port 80, instead of redirecting to HTTPS.
     @Since("0.3.1")
     record PlainHttp() implements RouteRule {}
 
@@ -234,7 +247,8 @@ public sealed interface RouteRule {
                 "header that a route may change");
     }
 
-    /// The message leaves the text out, because it may be a token.
+    /// Validates that a value is a single line of printable ASCII within the length limit. The error message omits
+    /// the value, which may be a secret token.
     private static void requireText(String text) {
         if (text.length() > CHARACTERS_MAX || !text.matches("[ -~]*+")) {
             throw new IllegalArgumentException(

@@ -5,23 +5,26 @@ import java.math.RoundingMode;
 import java.time.Duration;
 import java.util.Optional;
 
-/// What the labels `io.panal.scale.*` of a service say.
+/// A service's autoscaling policy, parsed from the labels `io.panal.scale.*`.
 ///
-/// @param min 0 lets the service sleep
-/// @param target the load for each task, in the measure's unit; infinite for a service that only sleeps and wakes
-/// @param idle the time without a request after which it sleeps
-/// @param cooldown how long the load must stay low before tasks are removed
+/// @param min the minimum number of tasks; 0 lets the service sleep (scale to zero)
+/// @param target the desired load per task, in the measure's unit; infinite for a service that only sleeps and
+///     wakes
+/// @param idle the time without a request after which the service sleeps
+/// @param cooldown the time for which the load must stay low before tasks are removed
 public record ScalePolicy(long min, long max, Measure measure, double target, Duration idle, Duration cooldown) {
     public static final String PREFIX = "io.panal.scale.";
 
+    /// The metric that drives autoscaling.
     public enum Measure {
-        /// Open and waiting requests at the proxies of all nodes.
+        /// The number of open and queued requests at the proxies of all nodes.
         REQUESTS,
-        /// Cores that the tasks use.
+        /// The CPU usage of the tasks, in cores.
         CPU
     }
 
-    /// Empty without such labels, or if the settings have an error among them.
+    /// Builds and validates the policy, recording any errors in `settings`. Returns empty if the scaling labels
+    /// are missing or invalid.
     static Optional<ScalePolicy> of(Settings settings) {
         if (settings.find(Label.SCALE_MAX).isEmpty()
                 || settings.firstErrorWithPrefix(PREFIX).isPresent()) {
@@ -56,28 +59,31 @@ public record ScalePolicy(long min, long max, Measure measure, double target, Du
         return settings.firstErrorWithPrefix(PREFIX).isEmpty() ? Optional.of(policy) : Optional.empty();
     }
 
+    /// Returns whether the service scales to zero while idle.
     public boolean maySleep() {
         return min == 0;
     }
 
+    /// Returns whether the policy needs request counts from the proxies, either to scale or to detect idleness.
     public boolean countsRequests() {
         return measure == Measure.REQUESTS || maySleep();
     }
 
-    /// The tasks for a load, whatever `min` and `max` say.
+    /// Returns the number of tasks that a total load requires, ignoring `min` and `max`.
     public long tasksForLoad(double load) {
         // In binary, 2.1 divided by 0.7 is more than 3.
         return (long) Math.ceil(load / target - 1e-9);
     }
 
-    /// Such as `46 open requests, 20 for each task`.
+    /// Formats the load and the target for users, such as `46 open requests, 20 for each task`.
     public String describe(double load) {
         return formatLoad(load)
                 + (measure == Measure.CPU ? " cores" : " open requests")
                 + (Double.isFinite(target) ? ", %s for each task".formatted(formatLoad(target)) : "");
     }
 
-    /// Rounds up, so that a load which needs another task does not look as if it fitted.
+    /// Formats a load with up to three decimals. Rounds up, so that a load which needs another task does not
+    /// appear to fit.
     private static String formatLoad(double amount) {
         return BigDecimal.valueOf(Math.round(amount * 1e6), 6)
                 .setScale(amount >= 10 ? 0 : amount >= 0.1 ? 2 : 3, RoundingMode.UP)

@@ -6,13 +6,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// What the leader has done to a service with a [ScalePolicy].
+/// The autoscaling state and history of a service with a [ScalePolicy].
 ///
-/// @param baseVersion since this version only the leader has changed the service, so a client's update that is
-///     based on it loses nothing; 0 if a user has made the last change
-/// @param steps the last steps, oldest first
-/// @param overload present while the load needs more than `max`; its count is what was needed at first
-/// @param isStopped whether a user has scaled it to zero; no request wakes it then
+/// @param baseVersion the version since which only the leader has changed the service, so that a client's update
+///     based on that version loses nothing; 0 if a user made the last change
+/// @param steps the last scaling steps, oldest first
+/// @param overload the start of an overload, with the task count needed at first; present while the load needs
+///     more than `max`
+/// @param isStopped whether a user has scaled the service to zero, in which case no request wakes the service
 public record Scaling(
         long baseVersion,
         List<Step> steps,
@@ -21,13 +22,17 @@ public record Scaling(
     public static final Scaling NONE = new Scaling(0, List.of(), Optional.empty(), false);
     private static final int STEPS_KEPT = 10;
 
-    /// @param reason such as `46 open requests, 20 for each task: 3`
+    /// A change of the replica count in a service's autoscaling history.
+    ///
+    /// @param reason the explanation, such as `46 open requests, 20 for each task: 3`
     public record Step(Instant at, long count, String reason) {}
 
     public Scaling {
         steps = List.copyOf(steps);
     }
 
+    /// Returns a copy with `step` appended to the history of the last ten steps, and with the overload and the
+    /// stop cleared.
     public Scaling withStep(Step step) {
         return new Scaling(
                 baseVersion,
@@ -37,6 +42,7 @@ public record Scaling(
                 false);
     }
 
+    /// Returns a copy that records that the load needs more than the maximum of tasks; empty clears the record.
     public Scaling withOverload(Optional<Step> next) {
         return new Scaling(baseVersion, steps, next, isStopped);
     }
@@ -45,7 +51,7 @@ public record Scaling(
         return new Scaling(version, steps, overload, isStopped);
     }
 
-    /// A user has stopped the service with the count 0, or started it with another.
+    /// Returns a copy that records a user's stop of the service (count 0) or restart (any other count).
     Scaling withManualCount(long count, Instant now) {
         var step = new Step(now, count, count == 0 ? "a user has stopped it: 0" : "a user has started it: " + count);
         return new Scaling(0, withStep(step).steps, Optional.empty(), count == 0);

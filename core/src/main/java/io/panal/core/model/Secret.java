@@ -6,10 +6,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// A file for tasks whose content users cannot read.
+/// A swarm secret (`docker secret`): a file for tasks, whose content users cannot read.
 ///
-/// @param alerts present if the secret is a receiver of alerts
-/// @param isOfDeployer whether a user who is no administrator has created it
+/// @param alerts the delivery state; present if the secret defines an alert receiver
+/// @param isOfDeployer whether a non-admin user created the secret
 public record Secret(
         Id<Secret> id,
         Meta meta,
@@ -17,7 +17,9 @@ public record Secret(
         Optional<SentAlerts> alerts,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean isOfDeployer)
         implements Stored<Secret> {
-    /// @param data base 64; never shown by the API
+    /// The name, labels, content and drivers of a secret (Engine API, SecretSpec).
+    ///
+    /// @param data the content in Base64; never shown by the API
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
     public record SecretSpec(
             @JsonInclude(JsonInclude.Include.ALWAYS) String name,
@@ -45,19 +47,22 @@ public record Secret(
         }
     }
 
+    /// Creates a secret that the store has not yet given a version or timestamps.
     public static Secret create(Id<Secret> id, SecretSpec spec) {
         return new Secret(id, Meta.UNSTAMPED, spec, Optional.empty(), false);
     }
 
-    /// Changes the labels. The content never changes.
+    /// Returns a copy with other labels. The content of a secret never changes.
     public Secret withLabels(Map<String, String> labels) {
         return new Secret(id, meta, spec.withLabels(labels), alerts, isOfDeployer);
     }
 
+    /// Returns a copy marked as created by a non-admin user.
     public Secret markCreatedByDeployer() {
         return new Secret(id, meta, spec, alerts, true);
     }
 
+    /// Returns a copy with another delivery state, for a secret that defines an alert receiver.
     public Secret withAlerts(SentAlerts next) {
         return new Secret(id, meta, spec, Optional.of(next), isOfDeployer);
     }

@@ -9,11 +9,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/// What the leader has sent to a receiver of alerts, so that the next leader knows it.
+/// The delivery state of an alert receiver, stored so that the next leader can continue.
 ///
-/// @param problems the problems that were sent, and whose end was not
-/// @param error why the last message failed; empty if it arrived
-/// @param deliveredAt when a message or a test last arrived. A ping or a repetition sets it only after an error
+/// @param problems the problems that were reported and not yet reported as resolved
+/// @param error the reason why the last message failed; empty after a delivery
+/// @param deliveredAt the time of the last delivered message or test. A ping or a repeated message sets the time
+///     only after an error
 public record SentAlerts(List<Problem> problems, String error, Optional<Instant> deliveredAt) {
     public static final SentAlerts NONE = new SentAlerts(List.of(), "", Optional.empty());
 
@@ -21,7 +22,8 @@ public record SentAlerts(List<Problem> problems, String error, Optional<Instant>
         problems = List.copyOf(problems);
     }
 
-    /// Removes the state of release 0.2.0 from these labels. If somebody has spoilt it, the problems are sent again.
+    /// Removes the labels in which release 0.2.0 stored the delivery state, and returns that state. If the labels
+    /// are corrupt, the problems are sent again.
     static SentAlerts extractFromLegacyLabels(Map<String, String> labels) {
         byte[] open =
                 Objects.toString(labels.remove("io.panal.alert.open"), "{}").getBytes(StandardCharsets.UTF_8);

@@ -9,13 +9,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/// A service: its present and previous spec, and its allocated ports and addresses.
+/// A swarm service, with the current and previous spec, and the allocated ports and addresses.
 ///
-/// @param revision the settings for its new tasks
-/// @param endpoint ports and addresses, chosen by the allocator
+/// @param revision the settings for new tasks
+/// @param endpoint the ports and addresses chosen by the allocator
 /// @param previousSpec the spec to which `rollback` returns
-/// @param rebalance the last moves of its tasks that a user has asked for
-/// @param deployment the last deployment that has written it; empty if only release 0.1.0 has
+/// @param rebalance the last task moves that a user has requested
+/// @param deployment the last deployment that wrote the service; empty if only release 0.1.0 has written the
+///     service
 @JsonInclude(Include.NON_EMPTY)
 public record Service(
         Id<Service> id,
@@ -31,6 +32,8 @@ public record Service(
         Optional<Scaling> scaling)
         implements Stored<Service> {
 
+    /// Creates a service that is not yet stored and has no ports or addresses allocated.
+    ///
     /// @param now the start of a job's first run
     public static Service create(Id<Service> id, ServiceSpec spec, Id<Revision> revision, Instant now) {
         return new Service(
@@ -51,8 +54,8 @@ public record Service(
                 Optional.empty());
     }
 
-    /// A user changed the spec. The old spec is kept for a rollback, and the status of an earlier update is
-    /// cleared.
+    /// Returns the service after a user's update. The old spec is kept for a rollback, and the status of an
+    /// earlier update is cleared.
     public Service withUpdatedSpec(ServiceSpec next, Id<Revision> nextRevision) {
         return new Service(
                 id,
@@ -68,12 +71,13 @@ public record Service(
                 scalingStateFor(next));
     }
 
-    /// A user returned to the previous spec. The other spec is kept, so that the user can return to it.
+    /// Returns the service after a user's rollback. The replaced spec is kept, so that another rollback restores
+    /// that spec.
     public Service withManualRollback(ServiceSpec previous, Id<Revision> previousRevision, UpdateStatus status) {
         return withRollback(previous, previousRevision, status, Optional.of(spec));
     }
 
-    /// The updater returned to the previous spec after a failed update. The failed spec is not kept.
+    /// Returns the service after the updater has rolled back a failed update. The failed spec is not kept.
     public Service withAutomaticRollback(ServiceSpec previous, Id<Revision> previousRevision, UpdateStatus status) {
         return withRollback(previous, previousRevision, status, Optional.empty());
     }
@@ -94,24 +98,29 @@ public record Service(
                 scalingStateFor(previous));
     }
 
+    /// Returns `next` with the service's current replica count if `next` uses autoscaling, so that an update does
+    /// not reset the count.
     private ServiceSpec preserveScaledCount(ServiceSpec next) {
         return isStopped() && next.scalePolicy().isPresent()
                 ? next.withReplicas(0)
                 : next.withScaledCount(spec.replicas());
     }
 
-    /// A user stops a service that scales by load with the count 0, or starts it again with another.
+    /// Returns an autoscaled service after a user's stop (count 0) or restart (any other count).
     public Service withManualCount(long count, Instant now) {
         ServiceSpec next = count == 0 ? spec.withReplicas(0) : spec.withScaledCount(count);
         Scaling noted = scaling.orElse(Scaling.NONE).withManualCount(next.replicas(), now);
         return withScaling(next, noted);
     }
 
-    /// Whether it scales by load, and has no tasks until a user gives it a count above zero.
+    /// Returns whether a user has scaled this autoscaled service to zero. The service then has no tasks until a
+    /// user sets a higher count.
     public boolean isStopped() {
         return scaling.filter(Scaling::isStopped).isPresent();
     }
 
+    /// Returns the autoscaling state to keep when the spec changes to `next`; empty if `next` has no scaling
+    /// policy.
     private Optional<Scaling> scalingStateFor(ServiceSpec next) {
         if (scaling.isEmpty() || next.scalePolicy().isEmpty()) {
             return Optional.empty();
@@ -121,7 +130,8 @@ public record Service(
                         next.scalePolicy().equals(spec.scalePolicy()) ? state : state.withOverload(Optional.empty()));
     }
 
-    /// The leader has followed the load. That is no update: the previous spec stays.
+    /// Returns a copy with the replica count that the autoscaler has chosen. Autoscaling is not an update, so the
+    /// previous spec stays.
     public Service withAutoscaledCount(long count, Scaling next) {
         Scaling based = next.baseVersion() > 0
                 ? next
@@ -129,8 +139,8 @@ public record Service(
         return withScaling(spec.withScaledCount(count), based);
     }
 
-    /// Begins an update of a sleeping service with one task, so that a broken version fails before a request
-    /// comes.
+    /// Starts the update of a service that is scaled to zero with a single task, so that a broken version fails
+    /// before a request arrives.
     public Service wakeForUpdate(Instant now) {
         Scaling woken = scaling.orElse(Scaling.NONE).withStep(new Scaling.Step(now, 1, "an update is tried: 1"));
         var status = new UpdateStatus(UpdateState.UPDATING, Optional.of(now), Optional.empty(), "update in progress");
@@ -152,23 +162,25 @@ public record Service(
                 Optional.of(next));
     }
 
-    /// Whether no user has changed it after this version, and the leader has scaled it.
+    /// Returns whether the autoscaler, and no user, has changed the service since `version`.
     public boolean isOnlyScaledSince(long version) {
         return version <= meta.version().index()
                 && scaling.filter(state -> state.baseVersion() > 0 && state.baseVersion() <= version)
                         .isPresent();
     }
 
-    /// Whether it has no tasks until its next request.
+    /// Returns whether the autoscaler has scaled the service to zero until the next request.
     public boolean isAsleep() {
         return spec.replicas() == 0 && !isStopped() && spec.scalePolicy().isPresent();
     }
 
+    /// Returns a copy with the published ports and virtual IPs that the allocator has chosen.
     public Service withEndpoint(Endpoint newEndpoint) {
         return new Service(
                 id, meta, spec, revision, previousSpec, newEndpoint, updateStatus, jobStatus, rebalance, deployment, scaling);
     }
 
+    /// Returns a copy with another status of the rolling update or rollback.
     public Service withUpdateStatus(UpdateStatus status) {
         return new Service(
                 id,
@@ -184,6 +196,7 @@ public record Service(
                 scaling);
     }
 
+    /// Returns a copy with another plan for moving tasks between nodes.
     public Service withRebalance(Rebalance next) {
         return new Service(
                 id,
@@ -199,6 +212,7 @@ public record Service(
                 scaling);
     }
 
+    /// Returns a copy that records the `stack deploy` run and the author of the last write.
     public Service withDeployment(Deployment next) {
         return new Service(
                 id,
@@ -214,11 +228,12 @@ public record Service(
                 scaling);
     }
 
+    /// Returns the rebalance of the service's tasks that is in progress, if any.
     public Optional<Rebalance> rebalanceUnderWay() {
         return rebalance.filter(Rebalance::isUnderWay);
     }
 
-    /// Runs the job again from the beginning.
+    /// Returns a copy with another job status. A new iteration runs the job again from the beginning.
     public Service withJobStatus(JobStatus next) {
         return new Service(
                 id,
@@ -234,7 +249,7 @@ public record Service(
                 scaling);
     }
 
-    /// Makes a new job wait for the first time of its schedule.
+    /// Returns a copy of a new job that waits for the first scheduled time after `wallTime`.
     public Service withFirstRunPending(Instant wallTime) {
         return withJobStatus(new JobStatus(0, Optional.empty(), Optional.of(wallTime)));
     }
@@ -255,9 +270,11 @@ public record Service(
                 scaling);
     }
 
-    /// @param spec the spec for which ports and addresses were allocated; if it differs from the service's spec,
-    ///     they must be allocated again
-    /// @param ports the ports, with all published ports filled in
+    /// The published ports and virtual IPs allocated to a service.
+    ///
+    /// @param spec the endpoint spec of the allocation; a difference from the service's spec requires a new
+    ///     allocation
+    /// @param ports the ports, with all published port numbers filled in
     @JsonInclude(Include.NON_EMPTY)
     public record Endpoint(
             @JsonInclude(Include.ALWAYS) Optional<ServiceSpec.EndpointSpec> spec,
@@ -271,11 +288,15 @@ public record Service(
         }
     }
 
-    /// @param addr the address with its prefix length; empty with dnsrr
+    /// A service's load-balanced address in a network.
+    ///
+    /// @param addr the address with prefix length; empty in the endpoint mode `dnsrr`
     @JsonInclude(Include.NON_EMPTY)
     public record VirtualIp(Id<Network> networkId, String addr) {}
 
-    /// @param isHeld whether it waits for another service, which `message` then names; clients do not see it
+    /// The status of a service's last rolling update or rollback.
+    ///
+    /// @param isHeld whether the update waits for another service, which `message` then names; hidden from clients
     @JsonInclude(Include.NON_EMPTY)
     public record UpdateStatus(
             UpdateState state,
@@ -283,13 +304,15 @@ public record Service(
             Optional<Instant> completedAt,
             String message,
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean isHeld) {
+        /// Creates the status of an update that does not wait for another service.
         public UpdateStatus(
                 UpdateState state, Optional<Instant> startedAt, Optional<Instant> completedAt, String message) {
             this(state, startedAt, completedAt, message, false);
         }
     }
 
-    /// The spec to which the update that is under way returns by itself if it fails.
+    /// Returns the spec to which the running update rolls back on failure; empty without a running update whose
+    /// failure action is `rollback`.
     public Optional<ServiceSpec> automaticRollbackSpec() {
         boolean mayRollBack = updateStatus
                         .filter(status -> status.state() == UpdateState.UPDATING)
@@ -300,7 +323,8 @@ public record Service(
         return mayRollBack ? previousSpec : Optional.empty();
     }
 
-    /// Whether the updater has undone its last change. Only a user's rollback leaves a previous spec.
+    /// Returns whether the last update was rolled back automatically. A user's rollback differs by leaving a
+    /// previous spec.
     public boolean isRolledBack() {
         return previousSpec.isEmpty()
                 && updateStatus
@@ -311,13 +335,15 @@ public record Service(
                         .isPresent();
     }
 
+    /// Returns whether the service's update or rollback is paused.
     public boolean isPaused() {
         return updateStatus
                 .filter(status -> status.state() == UpdateState.PAUSED || status.state() == UpdateState.ROLLBACK_PAUSED)
                 .isPresent();
     }
 
-    /// Tells its last update from all others, also from one to the same revision.
+    /// Returns an id for the last update, made of revision and start time, which distinguishes even two updates to
+    /// the same revision.
     public String updateId() {
         return revision + "@"
                 + updateStatus
@@ -326,12 +352,13 @@ public record Service(
                         .toEpochMilli();
     }
 
-    /// Whether a deployer has ever written it.
+    /// Returns whether a deployer (a non-admin user) has ever written the service, so that the tasks run with
+    /// restrictions.
     public boolean isConfined() {
         return deployment.filter(Deployment::isConfined).isPresent();
     }
 
-    /// The progress of an update.
+    /// The phase of a service's rolling update or rollback.
     public enum UpdateState {
         UPDATING,
         PAUSED,
@@ -340,33 +367,39 @@ public record Service(
         ROLLBACK_PAUSED,
         ROLLBACK_COMPLETED;
 
+        /// Returns the state's lower-case name, as in the Engine API.
         @JsonValue
         public String word() {
             return name().toLowerCase(Locale.ROOT);
         }
 
+        /// Parses the name of an update state, ignoring case.
+        ///
+        /// @throws IllegalArgumentException if the name is unknown
         @JsonCreator
         public static UpdateState of(String word) {
             return valueOf(word.toUpperCase(Locale.ROOT));
         }
     }
 
-    /// @param lastExecution when the present iteration started; empty while the first one waits for its scheduled
-    ///     time
-    /// @param settledUntil the clock's reading up to which scheduled runs were started or skipped; empty without a
+    /// The current run of a job, and the job's progress through a cron schedule.
+    ///
+    /// @param lastExecution the start of the current iteration; empty while the first iteration waits for the
+    ///     scheduled time
+    /// @param settledUntil the wall-clock time up to which scheduled runs were started or skipped; empty without a
     ///     schedule
     public record JobStatus(long jobIteration, Optional<Instant> lastExecution, Optional<Instant> settledUntil) {
-        /// Starts the next iteration.
+        /// Returns a status that starts the job's next run at `now`.
         public JobStatus withNextIteration(Instant now) {
             return new JobStatus(jobIteration + 1, Optional.of(now), settledUntil);
         }
 
-        /// Nothing is begun until its schedule says so.
+        /// Returns a status with no started run, so that the job waits for the next scheduled time.
         public JobStatus withRunPending() {
             return new JobStatus(jobIteration, Optional.empty(), settledUntil);
         }
 
-        /// The times of its schedule until then have had their runs, or are to have none.
+        /// Returns a status in which all scheduled runs up to `wallTime` count as started or skipped.
         public JobStatus withSettledUntil(Instant wallTime) {
             return new JobStatus(jobIteration, lastExecution, Optional.of(wallTime));
         }

@@ -18,14 +18,14 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Settings of a service beyond Docker's specification.
+/// The settings of a service beyond Docker's specification: dependencies, hooks, schedule and host options.
 ///
-/// They are stored as JSON objects in labels of the service, one for each subject. The stock client reads a spec,
-/// changes it and sends it back, and labels survive this unchanged.
+/// Each group is stored as a JSON object in a service label, because labels survive the stock Docker client's
+/// read-modify-write of a spec.
 ///
-/// @param dependsOn services, by full name, that must reach a condition before a task starts
-/// @param schedule when a job runs again; empty for a job that runs once
-/// @param host access of the container to its host; [ServiceHostOptions#NONE] for the normal isolation
+/// @param dependsOn the services, by full name, that must reach a condition before a task starts
+/// @param schedule the cron schedule of a job; empty for a job that runs once
+/// @param host the container's access to the host; [ServiceHostOptions#NONE] for the normal isolation
 public record ServiceExtensions(
         Map<String, Dependency> dependsOn, Hooks hooks, Optional<Schedule> schedule, ServiceHostOptions host) {
     public static final ServiceExtensions NONE =
@@ -44,13 +44,13 @@ public record ServiceExtensions(
                 settings.find(Label.HOST).orElse(ServiceHostOptions.NONE));
     }
 
-    /// What each task of the service is to know of it.
+    /// Returns the hooks and host options, which a task's node needs; empty if neither is set.
     public Optional<TaskExtensions> taskExtensions() {
         var ofTask = new TaskExtensions(hooks, host);
         return ofTask.equals(TaskExtensions.NONE) ? Optional.empty() : Optional.of(ofTask);
     }
 
-    /// The labels for these settings. Settings with default values have no label.
+    /// Serializes these settings to service labels. Settings with default values get no label.
     public Map<String, String> labels() {
         Map<String, String> labels = new TreeMap<>();
         if (!dependsOn.isEmpty()) {
@@ -70,13 +70,13 @@ public record ServiceExtensions(
         return new String(Codec.JSON.write(value), StandardCharsets.UTF_8);
     }
 
-    /// The value of one label: an object with a field for each service.
+    /// The value of the label `io.panal.depends-on`: a JSON object with a field for each service depended on.
     public record Dependencies(@JsonValue Map<String, Dependency> services) {
         @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
         public Dependencies {}
     }
 
-    /// The condition that another service must reach.
+    /// The condition that another service must reach before a task starts, as in compose's `depends_on`.
     ///
     /// @param required whether the other service must exist; true if empty
     /// @param restart whether tasks are replaced after an update of the other service
@@ -91,34 +91,39 @@ public record ServiceExtensions(
             }
         }
 
+        /// Returns whether the service depended on must exist, which is the default.
         public boolean isRequired() {
             return required.orElse(true);
         }
     }
 
-    /// The conditions, with the names that compose files use.
+    /// The state that a dependency must reach, named as in compose's `depends_on`.
     public enum Condition {
         SERVICE_STARTED,
         SERVICE_HEALTHY,
         SERVICE_COMPLETED_SUCCESSFULLY;
 
+        /// Returns the name used in compose files, such as `service_healthy`.
         @JsonValue
         public String word() {
             return name().toLowerCase(Locale.ROOT);
         }
 
+        /// Parses a `depends_on` condition such as `service_healthy`.
+        ///
+        /// @throws IllegalArgumentException if the name is unknown
         @JsonCreator
         public static Condition of(String word) {
             return parseEnum(values(), Condition::word, word);
         }
     }
 
-    /// Commands that run at certain points of a container's life, each list in its order.
+    /// The lifecycle hooks of a task's container. The commands of each list run in order.
     ///
-    /// @param preStart run in their own containers before the task's container starts; if one fails, the task
-    ///     fails
-    /// @param postStart run in the task's container after it has started
-    /// @param preStop run in the task's container before it receives its stop signal
+    /// @param preStart the commands that run in separate containers before the task's container starts; any
+    ///     failure fails the task
+    /// @param postStart the commands that run in the task's container after the start
+    /// @param preStop the commands that run in the task's container before the stop signal
     @JsonInclude(Include.NON_EMPTY)
     public record Hooks(
             @JsonProperty("pre_start") List<Hook> preStart,
@@ -140,17 +145,18 @@ public record ServiceExtensions(
                     Stream.concat(preStop.stream(), Stream.of(last)).toList());
         }
 
+        /// Returns a copy with the `pre_start` hooks replaced.
         public Hooks withPreStart(List<Hook> other) {
             return new Hooks(other, postStart, preStop);
         }
     }
 
-    /// One command. Empty fields use the service's settings.
+    /// A command of a lifecycle hook. Empty fields default to the service's settings.
     ///
-    /// @param environment `NAME=value`, in addition to the service's variables
+    /// @param environment the environment variables as `NAME=value`, in addition to the service's variables
     /// @param image the hook's image, only for `pre_start`
-    /// @param perReplica only for `pre_start`: whether the command runs before each task instead of once for the
-    ///     service
+    /// @param perReplica whether the command runs before each task instead of once for the service; only for
+    ///     `pre_start`
     @JsonInclude(Include.NON_EMPTY)
     public record Hook(
             @JsonProperty("command") List<String> command,
@@ -170,62 +176,74 @@ public record ServiceExtensions(
             environment = List.copyOf(environment);
         }
 
-        /// The same command with its image's name in the node's store.
+        /// Returns a copy that refers to the hook's image by the name in the node's image store.
         public Hook withImage(String storedImage) {
             return new Hook(command, user, privileged, workingDirectory, environment, storedImage, perReplica);
         }
     }
 
-    /// When a job runs again.
+    /// The cron schedule of a recurring job, with the policies for overlapping and missed runs.
     ///
-    /// @param cron five fields, or a name such as `@daily`
+    /// @param cron the expression: five fields, or a name such as `@daily`
     /// @param timeZone a name in the tz database; empty for UTC
     public record Schedule(
             @JsonProperty("cron") String cron,
             @JsonProperty("time_zone") String timeZone,
             @JsonProperty("overlap") Optional<Overlap> overlap,
             @JsonProperty("missed") Optional<Missed> missed) {
+        /// Returns the policy for a run that is due before the previous run has ended; the default is to skip
+        /// the new run.
         public Overlap overlapPolicy() {
             return overlap.orElse(Overlap.FORBID);
         }
 
+        /// Returns the policy for runs missed while the swarm had no leader; the default is a single catch-up
+        /// run.
         public Missed missedRunPolicy() {
             return missed.orElse(Missed.RUN_ONCE);
         }
     }
 
-    /// What to do at a scheduled time if the previous run has not ended.
+    /// The policy for a scheduled job run that is due before the previous run has ended.
     public enum Overlap {
-        /// Start the new run as well.
+        /// Starts the new run alongside the previous run.
         ALLOW,
-        /// Skip the new run.
+        /// Skips the new run.
         FORBID,
-        /// Stop the previous run.
+        /// Stops the previous run and starts the new run.
         REPLACE;
 
+        /// Returns the policy's lower-case name, as written in the schedule label.
         @JsonValue
         public String word() {
             return name().toLowerCase(Locale.ROOT);
         }
 
+        /// Parses `allow`, `forbid` or `replace`.
+        ///
+        /// @throws IllegalArgumentException for any other string
         @JsonCreator
         public static Overlap of(String word) {
             return parseEnum(values(), Overlap::word, word);
         }
     }
 
-    /// What to do about runs whose time passed while the swarm had no leader.
+    /// The policy for scheduled job runs whose time passed while the swarm had no leader.
     public enum Missed {
-        /// Start one run for all of them.
+        /// Starts a single run in place of all missed runs.
         RUN_ONCE,
-        /// Wait for the next scheduled time.
+        /// Drops the missed runs and waits for the next scheduled time.
         SKIP;
 
+        /// Returns the policy's name as written in the schedule label, such as `run-once`.
         @JsonValue
         public String word() {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
 
+        /// Parses `run-once` or `skip`.
+        ///
+        /// @throws IllegalArgumentException for any other string
         @JsonCreator
         public static Missed of(String word) {
             return parseEnum(values(), Missed::word, word);

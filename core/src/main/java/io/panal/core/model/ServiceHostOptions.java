@@ -6,13 +6,14 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import java.util.Map;
 
-/// Options of `docker run` for which Docker's service specification has no field.
+/// The `docker run` options of a service for which Docker's service specification has no field, such as devices
+/// and privileged mode.
 ///
-/// Names and values are those of the Engine API's HostConfig. Empty, zero and false have no effect.
+/// Names and values match the Engine API's HostConfig. Empty, zero and false have no effect.
 ///
-/// @param pidMode `host` or empty; `ipcMode` may also be `none`, `private` or `shareable`
+/// @param pidMode the PID namespace: `host` or empty; `ipcMode` may also be `none`, `private` or `shareable`
 /// @param shmSize the size of `/dev/shm`, in bytes
-/// @param networkMode `host` or `none`
+/// @param networkMode the network namespace: `host` or `none`
 @JsonInclude(Include.NON_DEFAULT)
 public record ServiceHostOptions(
         boolean privileged,
@@ -31,15 +32,17 @@ public record ServiceHostOptions(
         deviceCgroupRules = List.copyOf(deviceCgroupRules);
     }
 
+    /// A host device mapped into the container (`--device`).
+    ///
     /// @param cgroupPermissions a combination of r, w and m
     @JsonInclude(Include.NON_DEFAULT)
     public record Device(String pathOnHost, String pathInContainer, String cgroupPermissions) {}
 
-    /// Devices selected by vendors' names or by capabilities.
+    /// A request for devices, such as GPUs, selected by vendor name or by capability.
     ///
-    /// @param driver `cdi` for names such as `acme.com/tool=1`; otherwise GPUs
-    /// @param count -1 for all
-    /// @param capabilities alternatives, each a set of required capabilities
+    /// @param driver the value `cdi` for names such as `acme.com/tool=1`; any other value requests GPUs
+    /// @param count the number of devices; -1 for all
+    /// @param capabilities the alternatives, each a set of required capabilities
     @JsonInclude(Include.NON_DEFAULT)
     public record DeviceRequest(
             String driver,

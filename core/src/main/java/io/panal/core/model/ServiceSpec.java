@@ -29,7 +29,8 @@ public record ServiceSpec(
     public static final UpdateConfig DEFAULT_UPDATE = new UpdateConfig(
             1, Optional.empty(), FailureAction.PAUSE, Optional.of(Duration.ofSeconds(5)), 0, Order.STOP_FIRST);
 
-    /// What an entry of a list in a volume's label counts for. The label is parsed again at each change of the volume.
+    /// The number of values that [#measure] charges for each list entry in a volume's label, because the label is
+    /// parsed again at each change of the volume.
     private static final int VOLUME_LABEL_ENTRY_VALUES = 10;
 
     public ServiceSpec {
@@ -38,30 +39,34 @@ public record ServiceSpec(
         networks = List.copyOf(networks);
     }
 
-    /// The service's networks. Newer clients send them in the task template, older ones next to it.
+    /// Returns the networks to attach tasks to. Newer clients send the list in the task template, and older
+    /// clients at the top level of the spec.
     public List<TaskSpec.NetworkTarget> desiredNetworks() {
         return taskTemplate.networks().isEmpty() ? networks : taskTemplate.networks();
     }
 
+    /// Returns the parsed `io.panal.*` labels of the service, which are cached.
     public Settings settings() {
         return Settings.ofService(labels);
     }
 
+    /// Returns the dependencies, hooks, schedule and host options stored in the service's labels.
     public ServiceExtensions extensions() {
         return settings().extensions();
     }
 
+    /// Returns the mounts of the tasks' container; empty without a container spec.
     public List<ContainerSpec.Mount> mounts() {
         return taskTemplate.mounts();
     }
 
-    /// 0 for a global service or a job.
+    /// Returns the desired replica count; 0 for a global service or a job.
     public long replicas() {
         return mode instanceof Mode.Replicated replicated ? replicated.count() : 0;
     }
 
-    /// Whether a slot never has two tasks that act: by its label, or because a volume's standby takes over by
-    /// itself.
+    /// Returns whether the tasks run under leases, so that a slot never has two active tasks. The label
+    /// `io.panal.fence` or a volume with automatic failover enables fencing.
     public boolean isFenced() {
         return settings().value(Label.FENCE)
                 || mounts().stream()
@@ -70,25 +75,29 @@ public record ServiceSpec(
                                 && VolumeSettings.of(ofVolume).hasAutomaticFailover());
     }
 
-    /// The disruption budget; a job has none.
+    /// Returns the disruption budget: the most tasks that planned operations may leave unavailable. Empty if not
+    /// set, and for a job.
     public Optional<Integer> maxUnavailable() {
         return mode instanceof Mode.Replicated || mode instanceof Mode.Global
                 ? settings().find(Label.MAX_UNAVAILABLE)
                 : Optional.empty();
     }
 
+    /// Returns the autoscaling policy; empty unless the service is replicated and has valid scaling labels.
     public Optional<ScalePolicy> scalePolicy() {
         return mode instanceof Mode.Replicated ? settings().scalePolicy() : Optional.empty();
     }
 
-    /// The spec with so many replicas, within the limits of its [#scalePolicy]; the same spec if it has none.
+    /// Returns a copy with `count` replicas, clamped to the limits of the [#scalePolicy]; the same spec if there
+    /// is no policy.
     public ServiceSpec withScaledCount(long count) {
         return scalePolicy()
                 .map(policy -> withReplicas(Math.clamp(count, policy.min(), policy.max())))
                 .orElse(this);
     }
 
-    /// Returns the most tasks that may run at once in a swarm of so many nodes, without those of an update.
+    /// Returns the most tasks that may run at once in a swarm of `nodes` nodes, not counting the extra tasks of an
+    /// update.
     public int peakTasks(int nodes) {
         long peak = switch (withScaledCount(Long.MAX_VALUE).mode()) {
             case Mode.Replicated replicated -> replicated.count();
@@ -102,7 +111,7 @@ public record ServiceSpec(
         return Math.clamp(peak, 0, Integer.MAX_VALUE);
     }
 
-    /// Measures the spec together with what the parser of its labels has made of them.
+    /// Estimates the heap size of the spec, including the objects parsed from the labels.
     public HeapSize measure() {
         HeapSize size = HeapSize.of(this, extensions(), routeClaim());
         long listEntries = mounts().stream()
@@ -119,6 +128,8 @@ public record ServiceSpec(
         return new ServiceSpec(name, labels, taskTemplate, next, updateConfig, rollbackConfig, networks, endpointSpec);
     }
 
+    /// Returns the HTTPS routes that the service's labels request, or a problem if Traefik's labels are on the
+    /// containers instead of the service.
     public RouteClaim routeClaim() {
         RouteClaim claim = settings().routeClaim();
         if (!claim.equals(RouteClaim.NONE)) {
@@ -133,50 +144,63 @@ public record ServiceSpec(
                 : claim;
     }
 
+    /// Returns all ports that the spec publishes, in ingress or host mode.
     public List<PortConfig> ports() {
         return endpointSpec.map(EndpointSpec::ports).orElse(List.of());
     }
 
+    /// Returns the ports published only on each task's own node (`mode: host`).
     public List<PortConfig> hostPorts() {
         return ports().stream()
                 .filter(port -> port.publishMode() == PortConfig.PublishMode.HOST)
                 .toList();
     }
 
+    /// Returns the ports published on every node through the routing mesh.
     public List<PortConfig> ingressPorts() {
         return ports().stream()
                 .filter(port -> port.publishMode() == PortConfig.PublishMode.INGRESS)
                 .toList();
     }
 
-    /// How many tasks a service has, and where. In JSON, an object with one field: `{"Replicated": {"Replicas":
-    /// 3}}`.
+    /// The scheduling mode of a service: replicated, global, or a job of either kind. In JSON, an object with a
+    /// single field: `{"Replicated": {"Replicas": 3}}`.
     @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
     public sealed interface Mode {
         Mode REPLICATED_ONCE = new Replicated(Optional.of(1L));
 
-        /// @param replicas 1 if empty
+        /// The mode of a service that keeps a specified number of tasks running.
+        ///
+        /// @param replicas the number of tasks; 1 if empty
         @JsonInclude(Include.NON_EMPTY)
         record Replicated(@Unsigned Optional<Long> replicas) implements Mode {
+            /// Returns the desired number of replicas, which defaults to 1.
             public long count() {
                 return replicas.orElse(1L);
             }
         }
 
+        /// The mode of a service that runs a task on every eligible node.
         record Global() implements Mode {}
 
-        /// @param maxConcurrent tasks at the same time; if empty, the same as `totalCompletions`
-        /// @param totalCompletions tasks that must succeed; if empty, the same as `maxConcurrent`
+        /// The mode of a job that runs a specified number of tasks to completion.
+        ///
+        /// @param maxConcurrent the most tasks at the same time; if empty, the same as `totalCompletions`
+        /// @param totalCompletions the number of tasks that must succeed; if empty, the same as
+        ///     `maxConcurrent`
         @JsonInclude(Include.NON_EMPTY)
         record ReplicatedJob(
                 @Unsigned Optional<Long> maxConcurrent,
                 @Unsigned Optional<Long> totalCompletions) implements Mode {}
 
+        /// The mode of a job that runs a task to completion on every eligible node.
         record GlobalJob() implements Mode {}
     }
 
-    /// @param parallelism tasks at the same time; 0 for all
-    /// @param maxFailureRatio 0 to 1
+    /// The strategy for a rolling update or a rollback of a service.
+    ///
+    /// @param parallelism the number of tasks replaced at the same time; 0 for all
+    /// @param maxFailureRatio the tolerated fraction of failed tasks, from 0 to 1
     @JsonInclude(Include.NON_EMPTY)
     public record UpdateConfig(
             @Unsigned @JsonInclude(Include.ALWAYS) long parallelism,
@@ -190,6 +214,8 @@ public record ServiceSpec(
             order = order == null ? Order.STOP_FIRST : order;
         }
 
+        /// Returns a copy with another delay between task updates and another period of monitoring for
+        /// failures.
         public UpdateConfig withTimes(Duration otherDelay, Duration otherMonitor) {
             return new UpdateConfig(
                     parallelism,
@@ -201,33 +227,41 @@ public record ServiceSpec(
         }
     }
 
-    /// What to do if too many new tasks fail.
+    /// The action that an update takes if too many new tasks fail.
     public enum FailureAction {
         PAUSE,
         CONTINUE,
         ROLLBACK;
 
+        /// Returns the action's lower-case name, as in the Engine API.
         @JsonValue
         public String word() {
             return name().toLowerCase(Locale.ROOT);
         }
 
+        /// Parses a failure action, ignoring case; an empty string means `pause`.
+        ///
+        /// @throws IllegalArgumentException if the name is unknown
         @JsonCreator
         public static FailureAction of(String word) {
             return word.isEmpty() ? PAUSE : valueOf(word.toUpperCase(Locale.ROOT));
         }
     }
 
-    /// Whether the old task stops before the new one starts.
+    /// Selects whether an update stops the old task before or after starting the new task.
     public enum Order {
         STOP_FIRST,
         START_FIRST;
 
+        /// Returns the Engine API's name: `stop-first` or `start-first`.
         @JsonValue
         public String word() {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
 
+        /// Parses an update order, ignoring case; an empty string means `stop-first`.
+        ///
+        /// @throws IllegalArgumentException if the name is unknown
         @JsonCreator
         public static Order of(String word) {
             return word.isEmpty()
@@ -236,7 +270,9 @@ public record ServiceSpec(
         }
     }
 
-    /// @param mode vip or dnsrr; empty for vip
+    /// The requested load-balancing mode and published ports of a service.
+    ///
+    /// @param mode the endpoint mode, `vip` or `dnsrr`; empty for `vip`
     @JsonInclude(Include.NON_EMPTY)
     public record EndpointSpec(String mode, List<PortConfig> ports) {
         public EndpointSpec {

@@ -18,23 +18,25 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The typed values of one map of labels: the only parser of the table [Label]. Immutable.
+/// The parsed, typed values of the `io.panal.*` labels in a label map. This immutable class is the only parser of
+/// the table [Label].
 ///
-/// A label that cannot be read is in [#errors], and the others still count. The leader refuses a change that adds an
-/// error, and lists the errors of stored labels as problems.
+/// An invalid label is listed in [#errors], and the other labels still apply. The leader rejects a change that
+/// adds an error, and lists the errors of stored labels as problems.
 public final class Settings {
-    /// The rows of [Label], in its order.
+    /// The definitions of all labels in [Label], in declaration order.
     public static final List<Setting<?>> ALL = loadDefinitions();
 
     private static final Map<String, Setting<?>> BY_KEY = indexDefinitionsByKey();
 
-    /// The labels of a service that name secrets.
+    /// The service labels whose value is the name of a secret.
     public static final List<Setting<String>> SERVICE_SECRETS = List.of(Label.HTTPS_CERTIFICATE, Label.HTTPS_USERS);
 
     private static final Pattern MISSPELLED_PREFIX =
             Pattern.compile("(?i)\\s*+((?<exact>io.panal(?![a-z0-9]))|(io.|com.)?p[aeln]{3,5}\\.(?=https|[a-z]+\\.))");
 
-    /// A search for the nearest key takes a millisecond, and a request may have thousands of labels.
+    /// Limits the errors that get a "did you mean" suggestion. Each search takes a millisecond, and a request may
+    /// have thousands of labels.
     private static final int SUGGESTIONS_MAX = 20;
 
     private final Map<String, Object> values = new TreeMap<>();
@@ -65,7 +67,8 @@ public final class Settings {
         HttpsSettings.validate(this);
     }
 
-    /// Costs nothing for the labels of a spec, which keep the result.
+    /// Parses the labels of the kind of object named by `place`. The label map of a spec caches the result, so
+    /// repeated calls are free.
     public static Settings of(Map<String, String> labels, LabelPlace place) {
         return Labels.of(labels, place).settings();
     }
@@ -75,11 +78,13 @@ public final class Settings {
         return Labels.of(labels, place);
     }
 
+    /// Parses the labels of a service, or returns the cached result.
     public static Settings ofService(Map<String, String> labels) {
         return of(labels, LabelPlace.SERVICE);
     }
 
-    /// Whether a key is meant for Panal. With a prefix such as `io.panel.`, only the rest of the key can tell.
+    /// Returns whether a label key is meant for Panal. A key with a misspelled prefix such as `io.panel.` counts
+    /// only if the rest names a known label.
     public static boolean isReserved(String key) {
         if (key.startsWith(Setting.PREFIX)) {
             return true;
@@ -91,7 +96,7 @@ public final class Settings {
                                 .isPresent());
     }
 
-    /// The row of a key; empty if it has none.
+    /// Returns the definition in [Label] that matches a label key; empty for an unknown key.
     public static Optional<Setting<?>> definition(String key) {
         Setting<?> exact = BY_KEY.get(key);
         return exact != null
@@ -99,18 +104,22 @@ public final class Settings {
                 : ALL.stream().filter(setting -> setting.matches(key)).findFirst();
     }
 
-    /// Empty if the label is missing or cannot be read.
+    /// Returns the parsed value of a label, without applying the default; empty if the label is missing or
+    /// invalid.
     public <T> Optional<T> find(Setting<T> setting) {
         return Optional.ofNullable(values.get(setting.key())).map(value -> castValue(setting, value));
     }
 
-    /// The value of a setting that has a default.
+    /// Returns the parsed value of a label, or else the default.
+    ///
+    /// @throws java.util.NoSuchElementException if there is neither a value nor a default
     public <T> T value(Setting<T> setting) {
         return find(setting)
                 .orElseGet(() -> setting.defaultValue().orElseThrow().value());
     }
 
-    /// The values of a setting whose key ends with `NAME`, sorted by those names.
+    /// Returns the values of a label family whose key ends with the placeholder `NAME`, keyed and sorted by that
+    /// name.
     public <T> Map<String, T> byName(Setting<T> setting) {
         Map<String, T> named = new TreeMap<>();
         values.forEach((key, value) -> {
@@ -121,24 +130,29 @@ public final class Settings {
         return named;
     }
 
-    /// Errors of single labels come first, so that a misspelt label precedes the complaint that it is missing.
+    /// Returns all label errors. Errors of single labels come first, so that a misspelled label is reported before
+    /// the resulting missing label.
     public List<LabelError> errors() {
         return List.copyOf(errors);
     }
 
-    /// Has no routes if one of their labels is wrong, because that label may be a guard.
+    /// Returns the HTTPS routes that the labels request. There are no routes if any route label is invalid,
+    /// because that label may restrict access.
     public RouteClaim routeClaim() {
         return routeClaim;
     }
 
+    /// Returns the autoscaling policy; empty if the scaling labels are missing or invalid.
     public Optional<ScalePolicy> scalePolicy() {
         return scalePolicy;
     }
 
+    /// Returns the dependencies, hooks, schedule and host options that the labels define.
     public ServiceExtensions extensions() {
         return extensions;
     }
 
+    /// Returns a job's parsed cron schedule; empty if the schedule label is missing or invalid.
     public Optional<Cron> jobSchedule() {
         return jobSchedule;
     }
@@ -167,7 +181,8 @@ public final class Settings {
                 + (setting.places().contains(place) ? "" : " Give that to " + setting.directions());
     }
 
-    /// Runs a parser or a constructor, and notes its refusal as an error of a label.
+    /// Runs a parser or a validating constructor. On an `IllegalArgumentException`, records an error for the label
+    /// `key` and returns empty.
     <T> Optional<T> tryParse(String key, Supplier<T> parser) {
         try {
             return Optional.of(parser.get());
@@ -177,7 +192,8 @@ public final class Settings {
         }
     }
 
-    /// For rules about several labels, which the constructor runs.
+    /// Records an error for a label unless a condition holds. Used during construction, for rules that span
+    /// several labels.
     void require(boolean holds, Setting<?> setting, String reason) {
         if (!holds) {
             recordError(setting.key(), reason);

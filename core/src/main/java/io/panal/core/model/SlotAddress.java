@@ -3,24 +3,27 @@ package io.panal.core.model;
 import io.panal.core.codec.Since;
 import java.util.List;
 
-/// An overlay address that a pinned volume reserves for the slot that writes to it.
+/// A stable overlay address that a pinned volume reserves for the replica slot writing to the volume.
 ///
-/// @param address the IPv4 address with its prefix length; the IPv6 addresses are derived from it
+/// @param address the IPv4 address with prefix length, from which the IPv6 addresses are derived
 @Since(SlotAddress.RELEASE)
 public record SlotAddress(Id<Service> service, int slot, Id<Network> network, String address) {
-    /// The first release whose nodes can attach a task beside a predecessor with the same address.
+    /// The first Panal release whose nodes can attach a task while a predecessor still has the same address.
     public static final String RELEASE = "0.3.1";
 
+    /// Returns whether the address is reserved for the task's service and slot.
     public boolean isForSlotOf(Task task) {
         return service.equals(task.serviceId()) && slot == task.origin().slot();
     }
 
+    /// Returns whether the task is attached to the network with this address.
     public boolean isUsedBy(Task task) {
         return task.networksAttachments().stream()
                 .anyMatch(attachment -> attachment.network().equals(network)
                         && attachment.addresses().contains(address));
     }
 
+    /// Returns a network attachment with the reserved address and no aliases.
     public Task.Attachment attachment() {
         return new Task.Attachment(network, List.of(address), List.of());
     }

@@ -9,14 +9,15 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// An entry of a stack's history. A [Revision] carries it, because Panal 0.2.0 cannot read another kind of object.
+/// An entry of a stack's deployment history. Each entry is stored inside a [Revision], because Panal 0.2.0 cannot
+/// read a new kind of object.
 @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
 public sealed interface StackRecord {
-    /// One deployment or rollback.
+    /// A numbered deployment or rollback of a stack, with the outcome.
     ///
-    /// @param services the id of each service's [Member], by its name. Nothing is stored under the id of one that
-    ///     was too large
-    /// @param refused the services whose last request was refused
+    /// @param services the id of each service's [Member], by service name. Nothing is stored under the id of a
+    ///     service that was too large
+    /// @param refused the services whose last request was rejected
     record StackRelease(
             int number, Origin origin, Map<String, Id<Revision>> services, List<String> refused, Outcome judgement)
             implements StackRecord {
@@ -25,24 +26,29 @@ public sealed interface StackRecord {
             refused = List.copyOf(refused);
         }
 
-        /// Clients do not say which request is their last, so each one opens the verdict again.
+        /// Returns a copy with the services after another request of the same deployment.
+        ///
+        /// Clients do not mark the last request, so each request resets the outcome to pending, unless the
+        /// release was rolled back.
         public StackRelease withServices(Map<String, Id<Revision>> next, List<String> nextRefused) {
             Outcome kept = judgement.verdict() == Verdict.ROLLED_BACK ? judgement : Outcome.PENDING;
             return new StackRelease(number, origin, next, nextRefused, kept);
         }
 
+        /// Returns a copy with another assessment of whether the release has succeeded.
         public StackRelease withOutcome(Outcome next) {
             return new StackRelease(number, origin, services, refused, next);
         }
 
+        /// Returns whether the leader has found the release successful.
         public boolean hasSucceeded() {
             return judgement.verdict() == Verdict.SUCCEEDED;
         }
     }
 
-    /// A service as a release wanted it. Releases that want the same share it.
+    /// The desired state of a service in a stack release. Releases with an identical service share the record.
     ///
-    /// @param deployment its sharers and its confinement
+    /// @param deployment the services that share volumes with this service, and the security restrictions
     record Member(ServiceSpec spec, String registryAuth, String managerDigest, Deployment deployment, List<Need> needs)
             implements StackRecord {
         public Member {
@@ -50,24 +56,33 @@ public sealed interface StackRecord {
         }
     }
 
-    /// A secret, config or network that is removed, and that a [Member] needs.
+    /// A copy of a removed secret, config or network, kept in the stack's history because a [Member] needs the
+    /// object.
     record Pruned(
             @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
             Stored<?> object) implements StackRecord {}
 
-    /// @param bytes the record's size in the log
+    /// A history entry together with the serialized size.
+    ///
+    /// @param bytes the entry's size in the Raft log
     record Sized(StackRecord content, int bytes) {}
 
-    /// @param kind `secret`, `config` or `network`
-    /// @param label the service's label that names it; empty if the spec has its id
+    /// A secret, config or network that a service in a stack release depends on.
+    ///
+    /// @param kind the kind of object: `secret`, `config` or `network`
+    /// @param label the service label that names the object; empty if the spec has the object's id
     record Need(String kind, String id, String name, String label) {}
 
+    /// Records who created a stack release, when, and whether by deployment or rollback.
+    ///
     /// @param deployment the id of the [Deployment]
-    /// @param returnsTo the release to which a user has rolled back; 0 for a deployment
+    /// @param returnsTo the number of the release to which a user has rolled back; 0 for a deployment
     record Origin(String stack, String deployment, String caller, Instant at, int returnsTo) {}
 
-    /// @param service the name of the service that is to blame; empty if none is
-    /// @param isOpen whether the leader still watches the release
+    /// The leader's assessment of a stack release, with the cause of any failure.
+    ///
+    /// @param service the name of the service that caused the failure; empty if there is none
+    /// @param isOpen whether the leader still monitors the release
     record Outcome(Verdict verdict, String service, String cause, boolean isOpen) {
         public static final Outcome PENDING = new Outcome(Verdict.DEPLOYING, "", "", true);
 
@@ -75,12 +90,15 @@ public sealed interface StackRecord {
             cause = Printable.line(cause, 500);
         }
 
+        /// Returns a copy that the leader no longer monitors. A release that was still deploying becomes
+        /// superseded.
         public Outcome asFinal() {
             return new Outcome(verdict == Verdict.DEPLOYING ? Verdict.SUPERSEDED : verdict, service, cause, false);
         }
     }
 
-    /// Of the verdicts on a release's services, the first in this order counts.
+    /// The status of a stack release. If the services differ, the release gets the status that is declared first
+    /// here.
     enum Verdict {
         ROLLED_BACK,
         FAILED,
@@ -88,6 +106,7 @@ public sealed interface StackRecord {
         DEPLOYING,
         SUCCEEDED;
 
+        /// Returns the status as text for users, such as `rolled back`.
         public String word() {
             return name().toLowerCase(Locale.ROOT).replace('_', ' ');
         }

@@ -7,15 +7,15 @@ import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 
-/// A copy of a volume on a second node, which rounds keep up to date.
+/// A replica of a volume on a second node, kept up to date by periodic replication rounds.
 ///
-/// @param id the same for all volumes that share a task, and so are copied at one moment
-/// @param origin the one of these volumes that keeps the id if they part
-/// @param round the present round, or the last one
-/// @param copy what the node has; empty until a round has succeeded
-/// @param failure why the last round has failed
-/// @param unfitSince since when its node could not take over
-/// @param outage since when the volume's owner cannot serve it, and why
+/// @param id an id shared by all volumes that a task uses together, which are copied at the same moment
+/// @param origin the volume that keeps the id if the group splits
+/// @param round the current or last round
+/// @param copy the data on the standby's node; empty until a round has succeeded
+/// @param failure the reason why the last round failed
+/// @param unfitSince the time since which the standby's node has been unfit for a failover
+/// @param outage the start and cause of the period in which the volume's owner node cannot serve the volume
 @Since("0.3.0")
 public record Standby(
         String id,
@@ -27,15 +27,19 @@ public record Standby(
         Optional<Instant> unfitSince,
         Optional<Outage> outage) {
 
-    /// @param number 0 before the first round
+    /// A replication round, which copies a volume's changes to the standby.
+    ///
+    /// @param number the round's sequence number; 0 before the first round
     public record Round(long number, Instant startedAt, boolean isRunning) {}
 
-    /// @param round the number of the round that has made it
-    /// @param at it has all that was written until then
-    /// @param took the length of its round; zero for the first, which copies everything
-    /// @param pause how long that round has paused the tasks
-    /// @param notice why its node lacks an image; empty if it does not
-    /// @param isEmpty whether the round found no file in any of its volumes
+    /// The consistent copy that the last successful replication round has left on the standby's node.
+    ///
+    /// @param round the number of that round
+    /// @param at the time up to which the copy contains all writes
+    /// @param took the round's duration; zero for the first round, which copies everything
+    /// @param pause the time for which the round paused the tasks
+    /// @param notice the reason why the standby's node lacks an image; empty if no image is missing
+    /// @param isEmpty whether the round found no file in any of the volumes
     public record Copy(long round, Instant at, Duration took, Duration pause, String notice, boolean isEmpty) {
         /// Returns why the standby's node could not pull the service's image; empty if the node has the image.
         public Optional<String> imagePullFailure() {
@@ -43,69 +47,81 @@ public record Standby(
         }
     }
 
-    /// @param since the start of the first round that has failed after a good one
-    /// @param isFull whether the node lacks room
+    /// The failure of the last replication round to a standby.
+    ///
+    /// @param since the start of the first failed round after a successful round
+    /// @param isFull whether the node lacks disk space
     public record Failure(String reason, Instant since, boolean isFull) {}
 
-    /// A fault says why an owner does not serve its volumes.
+    /// The reason why the node that owns a volume cannot serve the volume.
     public enum Fault {
         /// The node is down, or was removed from the swarm.
         DOWN,
-        /// Writes to the disk fail.
+        /// The owner node's disk rejects writes.
         DISK_FAILED,
-        /// Writes to the disk do not return.
+        /// The owner node's disk hangs on writes.
         DISK_STALLED,
         /// The node runs, but a volume's files are gone.
         FILES_MISSING,
-        /// The data is intact, but the tasks cannot work there: the disk is full, for example.
+        /// The data is intact, but the tasks cannot work on the owner node, for example because the disk is
+        /// full.
         IMPAIRED
     }
 
-    /// An outage is the period for which one fault of the owner lasts.
+    /// An ongoing period in which a single fault keeps the owner node from serving a volume.
     ///
-    /// @param isAnnounced whether the node announced its stop
-    /// @param followsBlackout whether the swarm had no leader before, so that the node may just boot more slowly
+    /// @param isAnnounced whether the node announced the stop
+    /// @param followsBlackout whether the swarm had no leader before, so that the node may just be booting more
+    ///     slowly
     public record Outage(Instant since, boolean isAnnounced, Fault fault, boolean followsBlackout) {
-        /// Release 0.3.0 knows only owners that are down, and stores no fault.
+        /// Defaults the fault to `DOWN`, because release 0.3.0 detects only owners that are down, and stores
+        /// no fault.
         public Outage {
             fault = Objects.requireNonNullElse(fault, Fault.DOWN);
         }
     }
 
-    /// A standby has become the volume.
+    /// Records a failover, in which a standby replica became the volume.
     ///
-    /// @param copiedAt what was written after this time has stayed on the previous node
-    /// @param from that node's host name
-    /// @param loss the time from the copy to the last possible write; empty if release 0.3.0 has failed over
+    /// @param copiedAt the time of the copy; later writes have stayed on the previous node
+    /// @param from the previous node's host name
+    /// @param loss the time from the copy to the last possible write; empty for a failover by release 0.3.0
     @Since("0.3.0")
     public record Failover(
             Instant at, Instant copiedAt, String from, String to, boolean isAutomatic, Optional<Duration> loss) {
+        /// Returns whether the failover is known to have lost no writes.
         public boolean isLossless() {
             return loss.filter(Duration::isZero).isPresent();
         }
     }
 
-    /// A standby that has no copy yet.
+    /// Creates a standby on `node` that has no copy yet.
     public static Standby create(Id<Node> node, String id, String origin, Instant now) {
         var none = new Round(0, now, false);
         return new Standby(
                 id, origin, node, none, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
     }
 
-    /// Returns what a standby lacks, such as `no write` or `up to 36s of writes`.
+    /// Describes for users the writes that a standby lacks, such as `no write` or `up to 36s of writes`.
     public static String describeLoss(Duration loss) {
         return loss.isZero() ? "no write" : "up to %s of writes".formatted(Durations.format(loss.toNanos()));
     }
 
+    /// Returns whether the replication round with this number is in progress.
     public boolean isRunningRound(long number) {
         return round.isRunning() && round.number() == number;
     }
 
+    /// Returns the standby with replication round `number` running since `now`.
     public Standby withRoundStarted(long number, Instant now) {
         return new Standby(id, origin, node, new Round(number, now, true), copy, failure, unfitSince, outage);
     }
 
-    /// The running round has succeeded. The node's times count only as far as they fit into the round.
+    /// Returns the standby after the running round has succeeded. The durations reported by the node are clamped
+    /// to the round's duration.
+    ///
+    /// @param capturedAfter the time from the round's start to the moment that the copy represents
+    /// @param notice the reason why the standby's node lacks an image; empty if no image is missing
     public Standby withRoundSucceeded(Duration capturedAfter, Duration pause, String notice, Instant now) {
         Duration took = Duration.between(round.startedAt(), now);
         var next = new Copy(
@@ -118,7 +134,7 @@ public record Standby(
         return withRoundEnded(Optional.of(next), Optional.empty());
     }
 
-    /// Records whether the round that has just ended found no files.
+    /// Returns the standby with a note on whether the replication round that has just ended found no files.
     public Standby withEmptyCopy(boolean isEmpty) {
         return withRoundEnded(
                 copy.map(made -> new Copy(made.round(), made.at(), made.took(), made.pause(), made.notice(), isEmpty)),
@@ -132,17 +148,21 @@ public record Standby(
         return time.compareTo(limit) > 0 ? limit : time;
     }
 
+    /// Returns the standby after the running round has failed. The last good copy is kept.
+    ///
+    /// @param isFull whether the node lacks disk space
     public Standby withRoundFailed(String reason, boolean isFull) {
         Instant since = failure.map(Failure::since).orElse(round.startedAt());
         return withRoundEnded(copy, Optional.of(new Failure(reason, since, isFull)));
     }
 
-    /// No round runs any more.
+    /// Returns the standby with no replication round running. The last good copy is kept.
     public Standby withRoundCancelled() {
         return withRoundEnded(copy, failure);
     }
 
-    /// What the node has must not become the volume, until another round has succeeded.
+    /// Returns the standby without a valid copy, so that no failover uses the node's data until another round has
+    /// succeeded.
     public Standby withoutCopy() {
         return withRoundEnded(Optional.empty(), failure);
     }
@@ -152,7 +172,10 @@ public record Standby(
         return new Standby(id, origin, node, endedRound, validCopy, error, unfitSince, outage);
     }
 
-    /// Notes the state of both nodes, and keeps the beginning of a state that lasts.
+    /// Returns the standby with the current health of the standby's node and the owner node. A state that persists
+    /// keeps the original start time.
+    ///
+    /// @param isFit whether the standby's node is fit for a failover
     public Standby withNodeHealth(boolean isFit, Optional<Outage> ownerOutage, Instant now) {
         Optional<Instant> unfit = isFit ? Optional.empty() : Optional.of(unfitSince.orElse(now));
         Optional<Outage> lasting = ownerOutage.map(

@@ -7,13 +7,13 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// All standbys of a volume.
+/// The replication state of a volume: the current and previous standby replicas, and the last failover.
 ///
-/// @param previous those that get no more rounds, the newest first. One keeps its copy until the current
-///     standby has one; its node then deletes it
-/// @param takeover the last one
-/// @param lastWriteAt the time after which no task can have written to the volume; empty while one may
-/// @param failback the owner before the last failover, as long as it may get the volume back
+/// @param previous the standbys that get no more rounds, newest first. Each copy is kept until the current standby
+///     has a copy, and then deleted
+/// @param takeover the last failover
+/// @param lastWriteAt the time after which no task can have written to the volume; empty while a task may write
+/// @param failback the owner before the last failover, as long as that node may get the volume back
 @Since("0.3.0")
 public record Standbys(
         Optional<Standby> current,
@@ -24,31 +24,35 @@ public record Standbys(
     static final Standbys NONE =
             new Standbys(Optional.empty(), List.of(), Optional.empty(), Optional.empty(), Optional.empty());
 
-    /// A node deletes a copy for which it has no order after a day by itself.
+    /// Limits the previous standbys that are tracked. A node deletes an untracked copy after a day anyway.
     private static final int PREVIOUS_MAX = 8;
 
     public Standbys {
         previous = List.copyOf(previous);
     }
 
-    /// Names a previous owner that keeps its complete copy under the volume's name.
+    /// The previous owner of a volume after a failover, which keeps a complete copy under the volume's name.
     ///
-    /// @param isOffered whether the node is back, and has confirmed that it has the copy
+    /// @param isOffered whether the node is back and has confirmed having the copy
     public record Failback(Id<Node> node, boolean isOffered) {}
 
+    /// Returns a copy with the time of the last possible write to the volume; empty while a task may write.
     public Standbys withLastWriteAt(Optional<Instant> next) {
         return new Standbys(current, previous, takeover, next, failback);
     }
 
+    /// Returns a copy with the previous owner to which the volume may return; empty rules a failback out.
     public Standbys withFailback(Optional<Failback> next) {
         return new Standbys(current, previous, takeover, lastWriteAt, next);
     }
 
+    /// Returns the current standby, if any, followed by the previous standbys.
     public Stream<Standby> all() {
         return Stream.concat(current.stream(), previous.stream());
     }
 
-    /// Changes the current standby, or replaces it by one with another id.
+    /// Returns the state with `next` as the current standby. A standby with another id becomes a previous standby,
+    /// whose copy is invalidated once `next` has a copy.
     public Standbys withCurrent(Standby next) {
         List<Standby> others = all().filter(other -> !other.id().equals(next.id()))
                 .map(other -> next.copy().isPresent() ? other.withoutCopy() : other.withRoundCancelled())
@@ -57,7 +61,8 @@ public record Standbys(
         return new Standbys(Optional.of(next), others, takeover, lastWriteAt, failback);
     }
 
-    /// The nodes delete these standbys.
+    /// Returns the state with the matching standbys invalidated and listed as previous, so that the nodes delete
+    /// the copies.
     public Standbys retire(Predicate<Standby> which) {
         List<Standby> others = Stream.concat(current.filter(which).stream(), previous.stream())
                 .map(other -> which.test(other) ? other.withoutCopy() : other)
@@ -65,7 +70,7 @@ public record Standbys(
         return new Standbys(current.filter(which.negate()), others, takeover, lastWriteAt, failback);
     }
 
-    /// These standbys are gone.
+    /// Returns the state without the matching standbys, for standbys that no longer exist.
     public Standbys without(Predicate<Standby> which) {
         return new Standbys(
                 current.filter(which.negate()),
@@ -75,9 +80,11 @@ public record Standbys(
                 failback);
     }
 
-    /// The volume has a new epoch.
+    /// Returns the standbys after the volume has begun a new ownership epoch.
     ///
-    /// @param isMoved whether it has the same data as before
+    /// A standby on the new owner node is retired, as are all standbys if there is no owner.
+    ///
+    /// @param isMoved whether the volume has the same data as before; otherwise all copies are invalidated
     Standbys forNewEpoch(Optional<Id<Node>> owner, boolean isMoved) {
         Standbys kept = isMoved
                 ? new Standbys(current.map(Standby::withRoundCancelled), previous, takeover, lastWriteAt, Optional.empty())

@@ -1,6 +1,6 @@
 package io.panal.core.model;
 
-/// An object of the cluster's state.
+/// An object in the replicated cluster state, with an id and a version.
 ///
 /// @param <T> the implementing class
 public sealed interface Stored<T extends Stored<T>>
@@ -18,10 +18,13 @@ public sealed interface Stored<T extends Stored<T>>
                 User,
                 UserAuthority,
                 Volume {
+    /// Returns the id under which the object is stored, unique among objects of the same kind.
     Id<T> id();
 
+    /// Returns the object's version, creation time and update time.
     Meta meta();
 
-    /// The same object with other meta data. Only the store calls this, when it applies a change.
+    /// Returns a copy with another version and timestamps. Only the store calls this method, when applying a
+    /// change.
     T withMeta(Meta meta);
 }

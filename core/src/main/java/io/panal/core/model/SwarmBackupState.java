@@ -7,35 +7,43 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// What a swarm remembers of its backups.
+/// The stored status of the backups of the swarm's state.
 ///
-/// @param author the name under which a restored swarm signs its snapshots; empty if it was never restored
-/// @param last the last backup of its state
+/// @param author the name with which a restored swarm marks new snapshots; empty if the swarm was never restored
+/// @param last the last attempt to back up the state
 public record SwarmBackupState(String author, Optional<Attempt> last) {
     static final SwarmBackupState NONE = new SwarmBackupState("", Optional.empty());
     private static final String AUTHOR = "io.panal.backup.author";
 
-    /// @param error why nothing was saved; empty if the state was
-    /// @param warning what is wrong although the state was saved; empty if nothing
+    /// The result of an attempt to back up the swarm's state.
+    ///
+    /// @param error the reason why nothing was saved; empty on success
+    /// @param warning a fault that did not prevent the backup; empty if there is none
     public record Attempt(Instant startedAt, String error, String warning) {}
 
+    /// Returns a copy with the name that distinguishes a restored swarm's snapshots from the original swarm's
+    /// snapshots.
     public SwarmBackupState withAuthor(String next) {
         return new SwarmBackupState(next, last);
     }
 
+    /// Returns a copy with the result of the latest backup attempt.
     public SwarmBackupState withLast(Attempt next) {
         return new SwarmBackupState(author, Optional.of(next));
     }
 
-    /// Adds the author's label to a spec that a manager of release 0.2.0 may read. Without it, that manager would
-    /// take a restored swarm for the original, and delete the original's snapshots.
+    /// Returns the spec with the backup author as a label, for managers of release 0.2.0.
+    ///
+    /// Without the label, such a manager would mistake a restored swarm for the original, and delete the
+    /// original's snapshots.
     public Cluster.ClusterSpec addAuthorLabel(Cluster.ClusterSpec spec) {
         Map<String, String> labels = new TreeMap<>(spec.labels());
         labels.put(AUTHOR, author);
         return author.isEmpty() ? spec : spec.withLabels(labels);
     }
 
-    /// Removes the state of release 0.2.0 from these labels, and adds it to this one.
+    /// Removes the labels in which release 0.2.0 stored the backup state, and returns this state with the values
+    /// merged in.
     SwarmBackupState extractLegacyLabels(Map<String, String> labels) {
         SwarmBackupState named = withAuthor(Objects.toString(labels.remove(AUTHOR), author));
         String error = Objects.toString(labels.remove("io.panal.backup.error"), "");

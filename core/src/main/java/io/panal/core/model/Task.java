@@ -7,14 +7,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/// One run of a service's container. A task never moves or restarts; a new task replaces it.
+/// A single run of a service's container. A task never moves or restarts, but is replaced by a new task.
 ///
-/// @param origin its service, slot and revision; never changes
-/// @param nodeId chosen once by the scheduler
-/// @param desiredState the state that the leader wants; it only advances
-/// @param pace when the task may start, and when it started
+/// @param origin the service, slot and revision, which never change
+/// @param nodeId the node, chosen once by the scheduler
+/// @param desiredState the state that the leader requests, which only advances
+/// @param pace the start time, restart history and lease
 /// @param status the last reported state
-/// @param networksAttachments its addresses, which the allocator chooses before the scheduler chooses a node
+/// @param networksAttachments the addresses, which are allocated before the scheduler chooses a node
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 public record Task(
         Id<Task> id,
@@ -27,6 +27,8 @@ public record Task(
         List<Attachment> networksAttachments)
         implements Stored<Task> {
 
+    /// The service, slot, spec revision and job run for which a task was created.
+    ///
     /// @param slot the slot's number, from 1, or from 0 for a job, as Docker's clients expect; [#GLOBAL] for a
     ///     task that is bound to a node
     public record Origin(Id<Service> serviceId, int slot, Id<Revision> revision, long jobIteration) {
@@ -34,12 +36,15 @@ public record Task(
         public static final int GLOBAL = -1;
     }
 
+    /// The start delay, restart history and lease state of a task.
+    ///
     /// @param startAfter the earliest time at which the leader changes the desired state from `ready` to `running`
-    /// @param runningSince when the task was first reported as running; kept after its end, because updates need
-    ///     it
-    /// @param restarts when earlier tasks of the same revision ended, if the restart policy limits the attempts
-    /// @param crashes how many tasks of the same revision in a row ended before this one, each without a stable run
-    /// @param fence present if it may only run with a lease
+    /// @param runningSince the time of the first report as running; kept after the task's end, because updates
+    ///     need the time
+    /// @param restarts the end times of earlier tasks of the same revision, if the restart policy limits the
+    ///     attempts
+    /// @param crashes the number of consecutive earlier tasks of the same revision that ended without a stable run
+    /// @param fence the lease state; present if the task may run only with a lease
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
     public record Timing(
             Optional<Instant> startAfter,
@@ -49,7 +54,7 @@ public record Task(
             Optional<Fence> fence) {
         public static final Timing AT_ONCE = new Timing(Optional.empty(), Optional.empty(), List.of(), 0, Optional.empty());
 
-        /// A task that has run for this long ends its slot's crash loop.
+        /// The run time after which a task counts as stable, which ends the slot's crash loop.
         public static final Duration STABLE_RUN = Duration.ofMinutes(1);
 
         public Timing {
@@ -57,13 +62,17 @@ public record Task(
         }
     }
 
-    /// @param service the name of its service, which may be removed and created again while the task still acts
-    /// @param number above that of each earlier fence of the task, so that a late message confirms no later fence
-    /// @param isEnforced whether its node is known to end it with its lease
-    /// @param extendedAt the node's uptime at its last request for the long lease of a stopped daemon; present
+    /// The lease state of a fenced task, which the node must stop when the lease from the leader expires.
+    ///
+    /// @param service the name of the task's service, which may be removed and created again while the task is
+    ///     still active
+    /// @param number a number above that of each earlier fence of the task, so that a late message confirms no
+    ///     later fence
+    /// @param isEnforced whether the node is known to stop the task when the lease expires
+    /// @param extendedAt the node's uptime at the last request for the long lease of a stopped daemon; present
     ///     while the node may hold that lease
-    /// @param expiredAt the latest time at which the task can have acted, once its lease is over. It compares the
-    ///     clocks of two leaders, so it serves to count lost writes, and never to start a successor
+    /// @param expiredAt the latest time at which the task can have been active, once the lease is over. The value
+    ///     compares the clocks of two leaders, so serves only to count lost writes, and never to start a successor
     @JsonInclude(JsonInclude.Include.NON_ABSENT)
     public record Fence(
             String service,
@@ -71,29 +80,34 @@ public record Task(
             boolean isEnforced,
             @Since("0.3.1") Optional<Duration> extendedAt,
             Optional<Instant> expiredAt) {
+        /// Creates a fence whose lease is neither extended nor expired.
         public Fence(String service, long number, boolean isEnforced) {
             this(service, number, isEnforced, Optional.empty(), Optional.empty());
         }
 
+        /// Returns a copy which records that the node is known to stop the task when the lease expires.
         public Fence markEnforced() {
             return new Fence(service, number, true, extendedAt, expiredAt);
         }
 
-        /// Returns the fence after a grant.
+        /// Returns the fence after the leader has granted a lease, with any expiry cleared.
+        ///
+        /// @param nextExtendedAt the node's uptime at the request for a long lease; empty for a normal lease
         public Fence withLeaseRenewed(Optional<Duration> nextExtendedAt) {
             return new Fence(service, number, isEnforced, nextExtendedAt, Optional.empty());
         }
 
-        /// Records the end of the lease, unless an earlier leader has done so.
+        /// Returns a copy that records the expiry time of the lease, unless an earlier leader has recorded a
+        /// time.
         public Fence withLeaseExpired(Instant at) {
             return new Fence(service, number, isEnforced, extendedAt, Optional.of(expiredAt.orElse(at)));
         }
     }
 
-    /// The task's addresses in a network.
+    /// The addresses and DNS aliases of a task in a network.
     ///
-    /// @param addresses the addresses with their prefix length: 10.0.0.5/24
-    /// @param forRoutes whether this is the ingress network, and the task is there only for routes
+    /// @param addresses the addresses with prefix length, such as 10.0.0.5/24
+    /// @param forRoutes whether this is the ingress network, attached only for HTTPS routes
     public record Attachment(
             Id<Network> network,
             List<String> addresses,
@@ -104,6 +118,7 @@ public record Task(
             aliases = List.copyOf(aliases);
         }
 
+        /// Creates an ordinary attachment, as opposed to an ingress attachment made only for HTTPS routes.
         public Attachment(Id<Network> network, List<String> addresses, List<String> aliases) {
             this(network, addresses, aliases, false);
         }
@@ -113,12 +128,15 @@ public record Task(
         networksAttachments = List.copyOf(networksAttachments);
     }
 
+    /// Creates a task in the state `new`, without a node or addresses.
     public static Task create(Id<Task> id, Origin origin, TaskState desired, Instant now) {
         var status = TaskStatus.of(now, TaskState.NEW, "created");
         return new Task(id, Meta.UNSTAMPED, origin, Optional.empty(), desired, Timing.AT_ONCE, status, List.of());
     }
 
-    /// Binds a task of a global service to its node.
+    /// Returns a copy preassigned to a node, as for a global service.
+    ///
+    /// @throws IllegalStateException if the task already has a node
     public Task boundTo(Id<Node> node) {
         if (nodeId.isPresent()) {
             throw new IllegalStateException("task %s has node %s".formatted(id, nodeId.get()));
@@ -126,32 +144,37 @@ public record Task(
         return new Task(id, meta, origin, Optional.of(node), desiredState, pace, status, networksAttachments);
     }
 
+    /// Returns a copy that the leader does not start before `when`.
     public Task withStartAfter(Instant when) {
         var delayed = new Timing(Optional.of(when), pace.runningSince(), pace.restarts(), pace.crashes(), pace.fence());
         return new Task(id, meta, origin, nodeId, desiredState, delayed, status, networksAttachments);
     }
 
+    /// Returns a copy with the allocated network addresses, in the state `pending`.
     public Task withAllocation(List<Attachment> attachments, Instant now) {
         var pending = TaskStatus.of(now, TaskState.PENDING, "pending task scheduling");
         return new Task(id, meta, origin, nodeId, desiredState, pace, pending, attachments);
     }
 
-    /// Records when the earlier tasks that this one replaces ended, and how many of them crashed in a row.
+    /// Returns a copy with the end times of the slot's earlier tasks, and the number of consecutive crashes.
     public Task withRestartHistory(List<Instant> times, int crashes) {
         var next = new Timing(pace.startAfter(), pace.runningSince(), times, crashes, pace.fence());
         return new Task(id, meta, origin, nodeId, desiredState, next, status, networksAttachments);
     }
 
+    /// Returns a copy with another lease state; empty lets the task run without a lease.
     public Task withFence(Optional<Fence> fence) {
         var next = new Timing(pace.startAfter(), pace.runningSince(), pace.restarts(), pace.crashes(), fence);
         return new Task(id, meta, origin, nodeId, desiredState, next, status, networksAttachments);
     }
 
+    /// Returns the task's lease state; empty if the task may run without a lease.
     public Optional<Fence> fence() {
         return pace.fence();
     }
 
-    /// Whether its node is known to end it with its lease. The leader must not give it up earlier.
+    /// Returns whether the node is known to stop the task when the lease expires. The leader must not abandon such
+    /// a task before the expiry.
     public boolean isLeased() {
         return pace.fence().isPresent() && pace.fence().get().isEnforced();
     }
@@ -161,12 +184,15 @@ public record Task(
         return !isEnded() && pace.fence().flatMap(Fence::extendedAt).isPresent();
     }
 
-    /// Shows why the task has no node or address yet. Its state stays the same.
+    /// Returns a copy whose status explains why the task has no node or address yet. The state stays the same.
     public Task withWaitReason(TaskStatus.Reason reason, String error, Instant now) {
         TaskStatus newStatus = status.withError(reason, error).observedAt(now);
         return new Task(id, meta, origin, nodeId, desiredState, pace, newStatus, networksAttachments);
     }
 
+    /// Returns a copy in the state `assigned`, on the node that the scheduler has chosen.
+    ///
+    /// @throws IllegalStateException if the task is already assigned, or preassigned to another node
     public Task assignedTo(Id<Node> node, Instant now) {
         if (status.state().compareTo(TaskState.ASSIGNED) >= 0
                 || nodeId.filter(assigned -> !assigned.equals(node)).isPresent()) {
@@ -179,7 +205,9 @@ public record Task(
         return new Task(id, meta, origin, Optional.of(node), desiredState, pace, next, networksAttachments);
     }
 
-    /// @throws IllegalStateException if the desired state would go back
+    /// Returns a copy with the desired state advanced.
+    ///
+    /// @throws IllegalStateException if the desired state would move backwards
     public Task withDesiredState(TaskState desired) {
         if (desired.compareTo(desiredState) < 0) {
             throw new IllegalStateException("task %s is desired %s, not %s".formatted(id, desiredState, desired));
@@ -187,8 +215,8 @@ public record Task(
         return new Task(id, meta, origin, nodeId, desired, pace, status, networksAttachments);
     }
 
-    /// Adds a report about the task, from its node or from the leader on the node's behalf. Ignores reports that
-    /// are older than the present status, and all reports after the task's end.
+    /// Returns the task with a status reported by the node, or by the leader on the node's behalf. Ignores a
+    /// status with an earlier state, and every status after the task's end.
     public Task withReportedStatus(TaskStatus reportedStatus) {
         if (reportedStatus.state().compareTo(status.state()) < 0 || status.state().isTerminal()) {
             return this;
@@ -206,52 +234,57 @@ public record Task(
         return nodeId.isPresent();
     }
 
+    /// Returns whether the task belongs to a global service or job, and so has no slot number.
     public boolean isGlobal() {
         return origin.slot() == Origin.GLOBAL;
     }
 
-    /// The part of the task's name that identifies its slot: the number if it has one, otherwise the node's id. As
-    /// in Docker, this includes the first slot of a job.
+    /// Returns the slot's part of the task name: the slot number if positive, and otherwise the node's id. As in
+    /// Docker, a job's slot 0 also uses the node's id.
     public String slotName() {
         return origin.slot() > 0
                 ? Integer.toString(origin.slot())
                 : nodeId.map(Id::value).orElse("");
     }
 
+    /// Returns the id of the service that the task belongs to.
     public Id<Service> serviceId() {
         return origin.serviceId();
     }
 
-    /// Whether the leader wants the task to run, or to complete if it belongs to a job.
+    /// Returns whether the desired state still calls for the task to run, or to complete in the case of a job.
     public boolean isDesired() {
         return desiredState.compareTo(TaskState.COMPLETE) <= 0;
     }
 
+    /// Returns whether the task has reached a terminal state, such as `complete` or `failed`.
     public boolean isEnded() {
         return status.state().isTerminal();
     }
 
-    /// Whether the task has been assigned to its node.
+    /// Returns whether the task has a node and has reached the state `assigned` or later.
     public boolean isAssigned() {
         return nodeId.isPresent() && status.state().compareTo(TaskState.ASSIGNED) >= 0;
     }
 
-    /// Ends a task whose node was deleted.
+    /// Returns the task in the terminal state `orphaned`, after the task's node was deleted. An ended task stays
+    /// unchanged.
     public Task markOrphaned(Instant now) {
         return withReportedStatus(TaskStatus.of(now, TaskState.ORPHANED, "Task belonged to a node that has been deleted"));
     }
 
-    /// Whether its addresses are free: the task ended, or the leader stopped it before a node had it.
+    /// Returns whether the task's addresses can be reused: the task has ended, or was stopped before being
+    /// assigned to a node.
     public boolean isReleased() {
         return isEnded() || (!isDesired() && !isAssigned());
     }
 
-    /// Whether the task is running or will run.
+    /// Returns whether the task is running or will run: still desired, and not ended.
     public boolean isLive() {
         return isDesired() && !isEnded();
     }
 
-    /// Replaces the task's copies of ids by equal shared objects, to save memory.
+    /// Returns a copy that uses equal, shared instances of the origin and node id, to save memory.
     ///
     /// @throws IllegalStateException if the ids are not equal
     public Task withInternedIds(Origin sameOrigin, Optional<Id<Node>> sameNode) {

@@ -8,12 +8,12 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// The part of [ServiceExtensions] that a task's node needs.
+/// The lifecycle hooks and host options of a task: the part of [ServiceExtensions] that the task's node needs.
 public record TaskExtensions(Hooks hooks, ServiceHostOptions host) {
     public static final TaskExtensions NONE = new TaskExtensions(Hooks.NONE, ServiceHostOptions.NONE);
 
-    /// The settings that an administrator must allow, because each removes some isolation between container and
-    /// host.
+    /// The names of the settings that an administrator must allow, because each removes some isolation between
+    /// container and host.
     public static final List<String> HOST_PRIVILEGES = List.of("privileged", "devices", "pid", "ipc");
 
     private static final String HOST = "host";
@@ -23,7 +23,7 @@ public record TaskExtensions(Hooks hooks, ServiceHostOptions host) {
         host = host == null ? ServiceHostOptions.NONE : host;
     }
 
-    /// Which of [#HOST_PRIVILEGES] the task uses.
+    /// Returns the names from [#HOST_PRIVILEGES] that the task's host options and hooks use.
     public NavigableSet<String> requiredPrivileges() {
         NavigableSet<String> needed = new TreeSet<>();
         boolean isPrivileged = Stream.of(hooks.preStart(), hooks.postStart(), hooks.preStop())
@@ -46,7 +46,8 @@ public record TaskExtensions(Hooks hooks, ServiceHostOptions host) {
         return needed;
     }
 
-    /// Why the swarm does not allow these settings, with the command that allows them; empty if it does.
+    /// Returns an error message, with the command that fixes the error, if the task needs host privileges beyond
+    /// `allowed`; empty otherwise.
     public Optional<String> refusal(NavigableSet<String> allowed) {
         NavigableSet<String> missing = requiredPrivileges();
         missing.removeAll(allowed);

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Locale;
 
-/// The states of a task, in their order. A task's state only advances (swarmkit, task model).
+/// The lifecycle states of a task, in order. A task's state only advances (swarmkit, task model).
 public enum TaskState {
     NEW,
     PENDING,
@@ -21,17 +21,21 @@ public enum TaskState {
     REMOVE,
     ORPHANED;
 
+    /// Returns the state's lower-case name, as in the Engine API.
     @JsonValue
     public String word() {
         return name().toLowerCase(Locale.ROOT);
     }
 
+    /// Parses the name of a task state, ignoring case.
+    ///
+    /// @throws IllegalArgumentException if the name is unknown
     @JsonCreator
     public static TaskState of(String word) {
         return valueOf(word.toUpperCase(Locale.ROOT));
     }
 
-    /// Whether the task has ended and will never run again.
+    /// Returns whether a task in this state has ended and will never run again.
     public boolean isTerminal() {
         return compareTo(COMPLETE) >= 0;
     }

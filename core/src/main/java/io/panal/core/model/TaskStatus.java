@@ -5,12 +5,13 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/// The last reported state of a task. The leader reports it until the task is assigned, and its node afterwards.
+/// The last reported state of a task. The leader sets the status until the task is assigned, and the node
+/// afterwards.
 ///
 /// @param message Docker's text for the state ("pending task scheduling", "started")
-/// @param err why the task cannot continue; empty if it can
-/// @param reason the kind of `err`, and present if that is; clients do not see it
-/// @param pull how its node's pull for its successor has ended; clients do not see it
+/// @param err the reason why the task cannot continue; empty if there is no error
+/// @param reason the category of `err`, present exactly if there is an error; hidden from clients
+/// @param pull the result of pre-pulling the images for the task's successor; hidden from clients
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 public record TaskStatus(
         Instant timestamp,
@@ -22,34 +23,37 @@ public record TaskStatus(
         @JsonInclude(JsonInclude.Include.ALWAYS) PortStatus portStatus,
         Optional<Pull> pull) {
 
-    /// @param id the id of the request
-    /// @param error empty if the node has the images
+    /// The result of a node's pre-pull of the images for an update.
+    ///
+    /// @param id the id of the pull request from the leader
+    /// @param error the pull's error message; empty if the node has the images
     public record Pull(String id, String error) {
-        /// Returns why the pull has failed; empty if the pull has succeeded.
+        /// Returns the error message of the image pull; empty if the pull succeeded.
         public Optional<String> failure() {
             return error.isEmpty() ? Optional.empty() : Optional.of(error);
         }
     }
 
-    /// The errors by which something is decided.
+    /// The machine-readable category of a task's error, for the errors that affect decisions.
     public enum Reason {
         NO_SUITABLE_NODE,
-        /// It waits for another service, or for the `pre_start` commands of its own.
+        /// The task waits for another service, or for the `pre_start` commands of the task's own service.
         DEPENDENCY,
         VOLUME_UNAVAILABLE,
-        /// Another service writes to its volume.
+        /// Another service writes to a volume of the task.
         VOLUME_IN_USE,
-        /// The kernel has killed one of its processes.
+        /// The kernel's OOM killer has killed a process of the task.
         OUT_OF_MEMORY,
-        /// Neither its node nor a registry gives its image.
+        /// The task's image is neither on the node nor available from a registry.
         IMAGE_UNAVAILABLE,
-        /// The previous task of its fenced slot may still act.
+        /// The task must wait, because the previous task of the fenced slot may still be active.
         SLOT_FENCED,
-        /// Its fence has ended it.
+        /// The node has stopped the fenced task, because the lease has expired.
         LEASE_ENDED,
         OTHER;
 
-        /// Classifies an error that arrives without a kind: through the Engine API, or from release 0.2.0.
+        /// Derives the category from an error message that has arrived without a category: through the Engine
+        /// API, or from release 0.2.0.
         public static Reason fromMessage(String error) {
             return switch (error) {
                 case String _ when error.startsWith("no suitable node") -> NO_SUITABLE_NODE;
@@ -64,10 +68,12 @@ public record TaskStatus(
         }
     }
 
-    /// @param exitCode 0 while the container is running
-    /// @param imageDigest the digest of the container's image; empty if the task's spec has it. Clients do not see
-    ///     it
-    /// @param hasLocalData whether it writes to a volume that binds a directory on a disk of its node
+    /// The id, PID and exit code of a task's container.
+    ///
+    /// @param exitCode the exit code; 0 while the container is running
+    /// @param imageDigest the digest of the container's image; empty if the task's spec has the digest. Hidden
+    ///     from clients
+    /// @param hasLocalData whether the container writes to a volume that binds a directory on a local disk
     public record ContainerStatus(
             String containerId,
             long pid,
@@ -78,20 +84,24 @@ public record TaskStatus(
             containerId = containerId == null ? "" : containerId;
         }
 
+        /// Creates a container status with no image digest and no local data.
         public ContainerStatus(String containerId, long pid, int exitCode) {
             this(containerId, pid, exitCode, "", false);
         }
 
+        /// Returns a copy with the digest of the image that the container runs.
         public ContainerStatus withImageDigest(String digest) {
             return new ContainerStatus(containerId, pid, exitCode, digest, hasLocalData);
         }
 
+        /// Returns a copy that records whether the container writes to a volume bound to a directory on a
+        /// local disk.
         public ContainerStatus withLocalData(boolean has) {
             return new ContainerStatus(containerId, pid, exitCode, imageDigest, has);
         }
     }
 
-    /// The ports that only this task publishes on its node.
+    /// The ports that a task publishes in host mode.
     public record PortStatus(List<PortConfig> ports) {
         public static final PortStatus NONE = new PortStatus(List.of());
 
@@ -109,66 +119,77 @@ public record TaskStatus(
         portStatus = portStatus == null || portStatus.ports().isEmpty() ? PortStatus.NONE : portStatus;
     }
 
+    /// Creates a status without an error, a container or ports.
     public static TaskStatus of(Instant at, TaskState state, String message) {
         return new TaskStatus(
                 at, state, message, "", Optional.empty(), Optional.empty(), PortStatus.NONE, Optional.empty());
     }
 
-    /// A running task has an error while its node stops it as unhealthy.
+    /// Returns whether the task is running without an error. A running task has an error while being stopped as
+    /// unhealthy.
     public boolean isReady() {
         return state == TaskState.RUNNING && err.isEmpty();
     }
 
+    /// Returns whether the status has an error of the category `kind`.
     public boolean hasReason(Reason kind) {
         return reason.isPresent() && reason.get() == kind;
     }
 
-    /// The same status with another time.
+    /// Returns a copy with another timestamp.
     public TaskStatus observedAt(Instant at) {
         return new TaskStatus(at, state, message, err, reason, containerStatus, portStatus, pull);
     }
 
-    /// The same state with another message and error.
+    /// Returns a copy with the same state, but another message and error text.
     public TaskStatus withMessageAndError(String otherMessage, String otherErr) {
         return new TaskStatus(timestamp, state, otherMessage, otherErr, reason, containerStatus, portStatus, pull);
     }
 
+    /// Returns a copy with an error message and the error's category.
     public TaskStatus withError(Reason kind, String error) {
         return new TaskStatus(timestamp, state, message, error, Optional.of(kind), containerStatus, portStatus, pull);
     }
 
+    /// Returns a copy with the ports that the task publishes in host mode.
     public TaskStatus withPorts(List<PortConfig> ports) {
         return new TaskStatus(timestamp, state, message, err, reason, containerStatus, new PortStatus(ports), pull);
     }
 
+    /// Returns a copy with the status of the task's container.
     public TaskStatus withContainer(ContainerStatus container) {
         return new TaskStatus(timestamp, state, message, err, reason, Optional.of(container), portStatus, pull);
     }
 
-    /// As in [ContainerStatus]; empty without a container.
+    /// Returns the digest of the container's image; empty without a container, or if the task's spec has the
+    /// digest.
     public String imageDigest() {
         return containerStatus.map(ContainerStatus::imageDigest).orElse("");
     }
 
+    /// Returns the id of the task's container; empty if no container was reported.
     public Optional<String> containerId() {
         return containerStatus.map(ContainerStatus::containerId);
     }
 
-    /// As in [ContainerStatus].
+    /// Returns whether the task's container writes to a volume that binds a directory on a local disk.
     public boolean hasLocalData() {
         return containerStatus.filter(ContainerStatus::hasLocalData).isPresent();
     }
 
-    /// Whether the container's process has been started. In the state `starting`, that may still fail.
+    /// Returns whether the container's process has been started. In the state `starting`, the start may still
+    /// fail.
     public boolean hasProcess() {
         return containerStatus.filter(container -> container.pid() > 0).isPresent();
     }
 
+    /// Returns a copy with the result of pre-pulling the images for the task's successor.
     public TaskStatus withPull(Optional<Pull> result) {
         return new TaskStatus(timestamp, state, message, err, reason, containerStatus, portStatus, result);
     }
 
-    /// Whether the task only records that an update could not pull its image. It never had an address.
+    /// Returns whether the task exists only to record that an update could not pull the image. Such a task never
+    /// had an address.
     public boolean isFailedPull() {
         return state == TaskState.REJECTED && pull.isPresent();
     }

@@ -17,12 +17,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Fills in placeholders in a task's host name, environment and mounts: `{{.Service.Name}}`.
+/// Expands Go template placeholders such as `{{.Service.Name}}` in a task's host name, environment and mounts.
 ///
-/// It supports Docker's placeholders (`docker service create`, "Create services using templates"): `.Service.ID`,
+/// Supports Docker's placeholders (`docker service create`, "Create services using templates"): `.Service.ID`,
 /// `.Service.Name`, `.Service.Labels`, `.Node.ID`, `.Node.Hostname`, `.Node.Platform.Architecture`,
 /// `.Node.Platform.OS`, `.Task.ID`, `.Task.Name`, `.Task.Slot`, and `{{index .Service.Labels "name"}}` for a
-/// label. A text in quotes is inserted as it is: `{{"{{"}}` inserts two braces.
+/// label. A quoted string is inserted literally: `{{"{{"}}` inserts two braces.
 public final class TaskTemplate {
     private static final List<String> PLACEHOLDERS = List.of(
             ".Service.ID",
@@ -36,19 +36,21 @@ public final class TaskTemplate {
             ".Task.Slot");
     private static final Map<String, TemplateFunction> FUNCTIONS = functions();
 
-    /// As long as an id, so that a template may take a part of it.
+    /// The stand-in value of every placeholder during validation. The value is as long as an id, so that a
+    /// template can take a substring.
     private static final String DUMMY_VALUE = "1".repeat(25);
 
-    /// For all templates of one task together, in characters.
+    /// Limits the work of expanding all templates of a task, in characters.
     private static final int TASK_WORK_MAX = 2 << 20;
 
-    /// For a name that managers fill in for every task or slot.
+    /// Limits the work, in characters, of expanding a name that managers compute for every task or slot.
     private static final int NAME_WORK_MAX = 64 << 10;
 
-    /// The size of a deployer's spec, so that its templates take no more of a node's memory than plain text could.
+    /// Limits the expansion work for a non-admin user's task to the size limit of such a spec, so that templates
+    /// take no more of a node's memory than plain text could.
     private static final int DEPLOYER_WORK_MAX = 64 << 10;
 
-    /// RFC 1035, 2.3.4.
+    /// The maximum length of a DNS name (RFC 1035, 2.3.4).
     private static final int HOSTNAME_CHARACTERS_MAX = 253;
 
     private static final String LABEL_PREFIX = ".Service.Labels.";
@@ -58,16 +60,18 @@ public final class TaskTemplate {
     private final Map<String, String> labels;
     private final WorkBudget budget;
 
-    /// A task, as far as placeholders name it.
+    /// The ids and names of a task that placeholders can insert.
     ///
-    /// @param place its slot, or the id of its node if it has no numbered slot
+    /// @param place the slot number, or the node's id if the task has no numbered slot
     public record Subject(Id<Service> service, String serviceName, Id<Task> task, String place) {
-        /// Returns `web.1.ID`.
+        /// Returns the task's full name, such as `web.1.ID`.
         public String name() {
             return "%s.%s.%s".formatted(serviceName, place, task);
         }
     }
 
+    /// Creates an expander with the values of a task and the task's node.
+    ///
     /// @param labels the service's labels
     public TaskTemplate(Subject task, Map<String, String> labels, Id<Node> node, Node.Description description) {
         this(labels, TASK_WORK_MAX);
@@ -86,7 +90,7 @@ public final class TaskTemplate {
         values.put(".Node.Platform.OS", description.platform().os());
     }
 
-    /// For managers, which have the task and its node as objects of the state.
+    /// Creates an expander from objects of the cluster state, as available on a manager.
     public TaskTemplate(Service service, Task task, Id<Node> node, Node.Description description) {
         this(
                 new Subject(service.id(), service.spec().name(), task.id(), task.slotName()),
@@ -100,30 +104,30 @@ public final class TaskTemplate {
         this.labels = labels;
     }
 
-    /// For checks before there are tasks: knows the names of all placeholders, but not their values.
+    /// Returns an expander with a dummy value for every placeholder, to validate templates before tasks exist.
     public static TaskTemplate forValidation(Map<String, String> labels) {
         var template = new TaskTemplate(labels, TASK_WORK_MAX);
         PLACEHOLDERS.forEach(name -> template.values.put(name, DUMMY_VALUE));
         return template;
     }
 
-    /// The same values, with the smaller budget of a deployer's task.
+    /// Returns an expander with the same values and the smaller work limit for a non-admin user's task.
     public TaskTemplate withDeployerBudget() {
         var template = new TaskTemplate(labels, DEPLOYER_WORK_MAX);
         template.values.putAll(values);
         return template;
     }
 
-    /// For budgets: each value is as long as the longest name of a task.
+    /// Returns an expander in which each value is as long as the longest task name, to check size budgets.
     public static TaskTemplate forWorstCaseSize(Map<String, String> labels) {
         var template = new TaskTemplate(labels, TASK_WORK_MAX);
         PLACEHOLDERS.forEach(name -> template.values.put(name, DUMMY_VALUE.repeat(5)));
         return template;
     }
 
-    /// Knows only the values that all tasks of a slot share, on whichever node they run.
+    /// Returns an expander with only the values that all tasks of a slot share, on any node.
     ///
-    /// @param slot below 1 if the slot has no lasting number
+    /// @param slot the slot number; below 1 if the slot has no stable number
     public static TaskTemplate ofSlot(Service service, int slot) {
         var template = new TaskTemplate(service.spec().labels(), NAME_WORK_MAX);
         template.values.put(".Service.ID", service.id().value());
@@ -134,22 +138,23 @@ public final class TaskTemplate {
         return template;
     }
 
-    /// Returns a template that knows the values which all tasks of a slot would have on one node.
+    /// Returns an expander with the values that all tasks of a slot would have on `node`.
     public static TaskTemplate ofSlotOn(Service service, int slot, Node node) {
         TaskTemplate template = ofSlot(service, slot);
         node.description().ifPresent(description -> template.addNode(node.id(), description));
         return template;
     }
 
-    /// Takes all of Go's template language, with Swarm's function `join SEPARATOR TEXT...`.
+    /// Expands a template in Go's full template language, with Swarm's function `join SEPARATOR TEXT...`.
     ///
-    /// @return empty if the template is invalid, has an unknown placeholder, or needs too much work together with
-    ///     those before it
+    /// @return empty if the template is invalid, has an unknown placeholder, or exceeds the work budget shared
+    ///     with earlier calls
     public Optional<String> expand(String text) {
         return expandWithin(text, budget);
     }
 
-    /// As [#expand(String)], for a name that every node of a network gets; empty also if DNS could not have it.
+    /// Expands a host name template like [#expand(String)], with a smaller budget, for a name that is sent to
+    /// every node of a network. Also returns empty if the result is too long for DNS.
     public Optional<String> expandHostname(String text) {
         return expandWithin(text, new WorkBudget(NAME_WORK_MAX))
                 .filter(name -> name.length() <= HOSTNAME_CHARACTERS_MAX);
@@ -159,7 +164,8 @@ public final class TaskTemplate {
         return text.contains("{{") ? GoTemplate.renderUntrusted(text, FUNCTIONS, buildContext(""), work) : Optional.of(text);
     }
 
-    /// The known placeholders below one, such as `.Node`.
+    /// Builds the template data for the known placeholders under a path such as `.Node`; an empty path gives the
+    /// root.
     private Row buildContext(String parentPath) {
         Map<String, @Nullable Object> fields = new TreeMap<>();
         for (String name : PLACEHOLDERS) {
@@ -192,10 +198,10 @@ public final class TaskTemplate {
         return functions;
     }
 
-    /// Takes only placeholders, without statements and functions.
+    /// Expands plain placeholders only, without Go's statements and functions.
     ///
-    /// @param fallback returns values for other placeholders; receives the text between the braces
-    /// @return empty if a placeholder is unknown to both, or not closed, or if the result exceeds `charactersMax`
+    /// @param fallback a callback that resolves other placeholders, from the text between the braces
+    /// @return empty if a placeholder is unresolved or not closed, or if the result exceeds `charactersMax`
     public Optional<String> expand(String text, long charactersMax, Function<String, Optional<String>> fallback) {
         StringBuilder expanded = new StringBuilder(text.length());
         Map<String, Optional<String>> resolved = new LinkedHashMap<>();

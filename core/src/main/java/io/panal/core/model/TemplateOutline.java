@@ -6,14 +6,15 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// The placeholders of a [FileTemplate], from which its size for any task follows without another pass over it.
+/// A summary of a [FileTemplate], from which the expanded size for any task can be computed without scanning the
+/// template again.
 ///
-/// @param textBytes the bytes outside of placeholders, before base 64
-/// @param placeholders how often each text between braces occurs, in the order of the first occurrences
+/// @param textBytes the number of bytes outside of placeholders, before Base64 encoding
+/// @param placeholders the number of occurrences of each placeholder, in order of first occurrence
 public record TemplateOutline(long textBytes, Map<String, Integer> placeholders) {
-    /// Reads a template in one pass.
+    /// Counts the placeholders and literal bytes of a template in a single pass.
     ///
-    /// @param data the template in base 64
+    /// @param data the template in Base64
     public static TemplateOutline parse(String data) {
         byte[] bytes = Base64.getDecoder().decode(data);
         String text = new String(bytes, StandardCharsets.UTF_8);

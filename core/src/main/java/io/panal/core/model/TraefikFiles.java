@@ -11,17 +11,20 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// What Traefik's own configuration says about routes. It has hashes of passwords and tokens, so it is stored in
-/// the secret that [Label#HTTPS_TRAEFIK_FILES] names. All names but paths are in lower case.
+/// The routing settings imported from Traefik's configuration files.
 ///
-/// @param middlewares those of the files as `NAME@file`, and those in the labels of Traefik's service. They call
-///     auth services by their full names
-/// @param routers the routers of the files. One without a target is not served, but may guard a part of a route
+/// The settings contain password hashes and tokens, and so are stored in the secret that
+/// [Label#HTTPS_TRAEFIK_FILES] names. All names except paths are in lower case.
+///
+/// @param middlewares the middlewares from the files, as `NAME@file`, and from the labels of Traefik's service.
+///     Auth services appear by full name
+/// @param routers the routers from the files. A router without a target is not served, but may protect a part of a
+///     route
 /// @param tlsOptions the keys in each set of TLS options
-/// @param users the users in each `usersFile`, with commas, by its path
-/// @param entryPoints empty if the static configuration is not known
-/// @param constraints Traefik's expression for the services that it serves; empty for all
-/// @param targets the full name of the swarm's service to which a router leads, by the router's name
+/// @param users the comma-separated users of each `usersFile`, by path
+/// @param entryPoints the entry points by name; empty if the static configuration is unknown
+/// @param constraints Traefik's expression that selects the services to serve; empty for all
+/// @param targets the full name of the swarm service to which each router forwards, by router name
 public record TraefikFiles(
         Map<String, TraefikMiddleware> middlewares,
         Map<String, RouteClaim.Router> routers,
@@ -34,7 +37,7 @@ public record TraefikFiles(
     public static final TraefikFiles NONE =
             new TraefikFiles(Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), "", false, Map.of());
 
-    /// The first release that reads the secret.
+    /// The first Panal release that reads the secret with Traefik's configuration.
     public static final String RELEASE = "0.3.0";
 
     public static final String PROVIDER = "@file";
@@ -42,19 +45,24 @@ public record TraefikFiles(
     private static final Pattern CONSTRAINT =
             Pattern.compile("\\s*(!?)Label\\(\\s*[`\"]([^`\"]+)[`\"]\\s*,\\s*[`\"]([^`\"]*)[`\"]\\s*\\)\\s*");
 
-    /// Matches the customary names of constraint labels. Another label may be a guard with a typing error.
+    /// Matches the customary names of the labels that select a Traefik instance, such as
+    /// `traefik.constraint-label`. Any other unknown label may be a misspelled access restriction.
     private static final Pattern CONSTRAINT_NAME = Pattern.compile("(?i)traefik\\.(constraint[\\w.-]*|tags?)");
     /// Matches the values of constraint labels that suggest a Traefik for a private network.
     private static final Pattern PRIVATE_VALUE =
             Pattern.compile("(?i)priv|intern(?!et)|intra|vpn|admin|(?<![a-z])(lan|local|int|office|false)(?![a-z])");
 
-    /// @param port the port at which all addresses of a node lead to it; 0 for none
-    /// @param takesAll whether the routers that name no entry point are on it
-    /// @param redirects whether it sends all clients to another one
+    /// An entry point (a listener) from Traefik's static configuration.
+    ///
+    /// @param port the port at which the entry point is reachable on all addresses of a node; 0 for none
+    /// @param takesAll whether routers that name no entry point use this entry point
+    /// @param redirects whether all clients are redirected to another entry point
     public record EntryPoint(
             int port, boolean takesAll, boolean redirects, List<String> middlewares, String tlsOptions) {}
 
-    /// @param data the content of the secret, in base 64
+    /// Deserializes the imported configuration; empty if the data is malformed.
+    ///
+    /// @param data the content of the secret, in Base64
     static Optional<TraefikFiles> parse(String data) {
         try {
             return Optional.of(Codec.JSON.read(Base64.getDecoder().decode(data), TraefikFiles.class));
@@ -63,15 +71,17 @@ public record TraefikFiles(
         }
     }
 
+    /// Serializes the configuration as Base64-encoded JSON, for storage in a secret.
     public String secretData() {
         return Base64.getEncoder().encodeToString(Codec.JSON.write(this));
     }
 
+    /// Returns whether Traefik's static configuration, which defines the entry points, was imported.
     public boolean hasEntryPoints() {
         return !entryPoints.isEmpty();
     }
 
-    /// The ports at which the middlewares ask a service.
+    /// Returns the ports on which forward-auth middlewares call the named service.
     public Stream<Integer> authPorts(String service) {
         return middlewares.values().stream()
                 .flatMap(middleware -> middleware.authService().stream())
@@ -79,7 +89,7 @@ public record TraefikFiles(
                 .map(RouteRule.ForwardAuth::port);
     }
 
-    /// Returns the routers that lead to a service.
+    /// Returns the routers from Traefik's files that forward to the swarm service with the given full name.
     public List<RouteClaim.Router> routersOf(String service) {
         return targets.entrySet().stream()
                 .filter(target -> target.getValue().equals(service))
@@ -87,7 +97,7 @@ public record TraefikFiles(
                 .toList();
     }
 
-    /// Returns the oldest release that reads all of this configuration.
+    /// Returns the oldest Panal release that can read all of this configuration.
     public String neededRelease() {
         boolean hasExtendedName = routers.values().stream()
                 .flatMap(router -> router.routes().stream())
@@ -95,7 +105,8 @@ public record TraefikFiles(
         return Release.neededBy(this).orElse(hasExtendedName ? Route.EXTENDED_RELEASE : RELEASE);
     }
 
-    /// Returns a warning for a constraint label that counts as public although nobody has said so.
+    /// Returns a warning if a service's constraint label is assumed to select a public Traefik instance, although
+    /// the settings do not list the label's value.
     public Optional<String> constraintWarning(ServiceSpec spec, HttpsSettings settings) {
         return unconfirmedConstraints(spec, settings)
                 .findFirst()
@@ -104,6 +115,8 @@ public record TraefikFiles(
                                 .formatted(Route.quoteForMessage(label.toString())));
     }
 
+    /// Returns a service's Traefik constraint labels whose values the settings do not list as public; none if
+    /// Traefik's static configuration is known.
     private Stream<Map.Entry<String, String>> unconfirmedConstraints(ServiceSpec spec, HttpsSettings settings) {
         return hasEntryPoints()
                 ? Stream.empty()
@@ -112,7 +125,8 @@ public record TraefikFiles(
                                 .noneMatch(label.getValue().strip()::equalsIgnoreCase));
     }
 
-    /// Why Traefik may have passed over a service.
+    /// Returns why a public Traefik may have ignored a service, such as a missing `traefik.enable`, unmatched
+    /// constraints, or a label that may select a private instance; empty if Traefik would serve the service.
     public Optional<String> exclusionReason(ServiceSpec spec, HttpsSettings settings) {
         Map<String, String> labels = spec.labels();
         if (!TraefikLabels.isEnabled(labels)

@@ -17,17 +17,19 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Reads the routers and ports in the labels of Traefik 2 and 3.
+/// Parses the routers and ports in the labels of Traefik 2 and 3.
 ///
-/// A label that could restrict or change a request, and is not understood, makes the whole reading fail: it may
-/// be the password.
+/// An unsupported label that could restrict or change a request fails the whole parse, because that label may be
+/// the password protection.
 final class TraefikLabels {
     static final String ENABLE = "traefik.enable";
     static final String MISPLACED_MESSAGE =
             "Traefik's labels must be labels of the service, under deploy.labels, not of its containers";
 
-    /// `NAME=VALUE` in lower case. They choose networks and certificates, or repeat a default. Middlewares are
-    /// read where they are used.
+    /// Matches, as lower-case `NAME=VALUE`, the Traefik labels that are supported or safe to ignore, such as
+    /// labels that choose networks and certificates or repeat a default.
+    ///
+    /// Middlewares are validated where used.
     private static final Pattern HARMLESS = Pattern.compile("""
             (?xs) traefik \\. (
                 ( enable | (docker|swarm)\\.(network|lbswarm) ) = .*
@@ -40,11 +42,11 @@ final class TraefikLabels {
                   ( server\\.port = \\d{1,5} | server\\.scheme = (https?|h2c) | passhostheader = (true|t|1)
                   | responseforwarding\\.flushinterval = .* | serverstransport = .* )
             )""");
-    /// Later versions pass over them.
+    /// Matches the label keys of Traefik 1, which later Traefik versions ignore.
     private static final Pattern TRAEFIK_1_LABEL = Pattern.compile(
             "traefik\\.(?!(http|tcp|udp)\\.)([^.]+\\.)?(port|protocol|weight|domain|backend|frontend|redirectorservice)(\\..*)?");
 
-    /// Traefik reads them only in its constraints.
+    /// Matches the custom `traefik.*` label keys that Traefik reads only in provider constraints.
     private static final Pattern CONSTRAINT_MARKER = Pattern.compile("(?s)traefik\\.(?!http|tcp|udp|tls|docker|swarm|enable).*");
 
     private static final Pattern HEALTH_CHECK =
@@ -74,11 +76,13 @@ final class TraefikLabels {
         return Booleans.isTrue(labels.getOrDefault(ENABLE, ""));
     }
 
-    /// A name without the provider that reads labels.
+    /// Returns a Traefik name without the suffix `@docker` or `@swarm`.
     static String stripProviderSuffix(String name) {
         return name.replaceFirst("@(docker|swarm)$", "");
     }
 
+    /// Returns the routes that a service's Traefik labels request; no routes if Traefik is disabled for the
+    /// service.
     static RouteClaim parseClaim(Map<String, String> labels) {
         boolean isOff = labels.containsKey(ENABLE)
                 ? Booleans.parse(labels.get(ENABLE)).equals(Optional.of(false))
@@ -86,7 +90,8 @@ final class TraefikLabels {
         return isOff ? RouteClaim.NONE : new TraefikLabels().read(labels);
     }
 
-    /// Returns the labels that only Traefik's constraints read. They may choose a Traefik for a private network.
+    /// Returns the labels that only Traefik's `constraints` expression reads, such as `traefik.constraint-label`.
+    /// Such a label may select a Traefik instance for a private network.
     static List<Map.Entry<String, String>> constraintLabels(Map<String, String> labels) {
         return labels.entrySet().stream()
                 .filter(label -> {
@@ -142,7 +147,8 @@ final class TraefikLabels {
         return problems.isEmpty() ? claim : claim.withRejection(problems.getFirst());
     }
 
-    /// Gives a router only the paths that a router with the same route and a higher priority excludes.
+    /// Splits a route that two routers share: if the higher-priority router excludes some paths, the
+    /// lower-priority router is narrowed to exactly the excluded paths.
     private static List<RouteClaim.Router> assignExcludedPaths(List<RouteClaim.Router> routers) {
         List<RouteClaim.Router> assigned = new ArrayList<>(routers);
         Map<List<?>, List<String>> excluded = new LinkedHashMap<>();
@@ -165,7 +171,8 @@ final class TraefikLabels {
         return assigned;
     }
 
-    /// Returns whether a router is the common catch-all that sends HTTP to HTTPS, which Panal does itself.
+    /// Returns whether a Traefik router is the common catch-all that redirects HTTP to HTTPS. Panal has this
+    /// redirect built in.
     private static boolean redirectsAllHosts(Map<String, String> router, Map<String, TraefikMiddleware> middlewares) {
         return isPlain(router)
                 && TraefikMiddleware.parseNames(router.getOrDefault("middlewares", "")).stream()
@@ -207,8 +214,8 @@ final class TraefikLabels {
         }
     }
 
-    /// Panal redirects port 80 itself. Beside a router with TLS, one without counts only if it just serves other
-    /// hosts.
+    /// Drops the plain-HTTP routers that accompany a TLS router, because Panal already redirects port 80. A plain
+    /// router is kept only if serving other hosts, without middlewares.
     private void dropPlainRouters(boolean hasDashboard) {
         Set<String> secured = new TreeSet<>();
         routers.values().stream().filter(TraefikLabels::hasTls).forEach(router -> secured.addAll(hosts(router)));
@@ -226,7 +233,8 @@ final class TraefikLabels {
                 || router.keySet().stream().anyMatch(option -> option.startsWith("tls."));
     }
 
-    /// A router without entry points is on all of them, and these may bring TLS.
+    /// Returns whether a router serves only plain HTTP. A router without entry points uses all entry points, which
+    /// may include TLS.
     private static boolean isPlain(Map<String, String> router) {
         return !hasTls(router) && !entryPoints(router).isEmpty();
     }
@@ -260,6 +268,8 @@ final class TraefikLabels {
         return scheme.equals("https") ? router.withBackendTls() : router;
     }
 
+    /// Returns the container port of a router's Traefik service. If there is no single valid port, records a
+    /// problem and returns 1.
     private int resolveTargetPort(Map<String, String> router) {
         String service = router.get("service");
         Optional<Integer> onlyPort = ports.size() == 1 ? ports.values().stream().findFirst() : Optional.empty();

@@ -19,12 +19,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// A middleware in labels or in a file. Its options and their defaults are those of Traefik 3.7's reference.
+/// A Traefik middleware from labels or a file, which Panal translates to route rules. Options and defaults follow
+/// the reference of Traefik 3.7.
 ///
-/// @param options the options, by their names in lower case, such as `basicauth.users`
+/// @param options the options, by lower-case name, such as `basicauth.users`
 public record TraefikMiddleware(Map<String, String> options) {
     private static final Pattern LABEL = Pattern.compile("(?is)traefik\\.http\\.middlewares\\.([^.]+)\\.(.+)");
-    /// `NAME=VALUE` of all that [#toRules] does, or that asks for what Panal always does.
+    /// Matches, as `NAME=VALUE`, every middleware option that [#toRules] handles or that requests Panal's fixed
+    /// behaviour.
     private static final Pattern SUPPORTED_OPTION = Pattern.compile("""
             (?xsi) ( chain\\.middlewares | ip(allow|white)list\\.sourcerange | ratelimit\\.(average|period|burst)
                    | basicauth\\.(users|realm|removeheader|headerfield)
@@ -49,38 +51,44 @@ public record TraefikMiddleware(Map<String, String> options) {
 
     private static final String ADDRESS = "forwardauth.address";
     private static final String USERS_FILE = "basicauth.usersfile";
-    /// Each is the name of an option too, without its hyphens.
+    /// The policy response headers. Each name, without hyphens, is also an option of Traefik's `headers`
+    /// middleware.
     private static final List<String> POLICY_HEADERS = List.of(
             "Content-Security-Policy",
             "Content-Security-Policy-Report-Only",
             "Referrer-Policy",
             "Permissions-Policy",
             "Feature-Policy");
-    /// A scheme, a literal host or its beginning, and one group for the rest.
+    /// Matches the supported `redirectregex` expressions: a scheme, a literal host or host prefix, and a single
+    /// group for the rest.
     private static final Pattern HOST_REDIRECT_REGEX = Pattern.compile(
             "\\^?(http(s\\??)?|\\(https\\?\\))://(\\((\\?:)?www\\\\?\\.\\)\\??)?([a-z0-9.-]|\\\\\\.){0,253}+/?\\(\\.[*+]\\)\\$?");
 
-    /// An origin's domain, after any subdomains or at least one.
+    /// Matches the supported CORS origin expressions: a literal domain, preceded by optional or mandatory
+    /// subdomains.
     private static final Pattern ORIGIN_REGEX = Pattern.compile(
             "\\^?https://((?<any>\\Q([a-z0-9-]+.)*\\E)|(?<some>\\.[*+]|\\(\\.[*+]\\))\\.)?(?<domain>[a-z0-9][a-z0-9.-]*+)\\$?");
 
-    /// Matches an expression for a literal beginning of a path, with one group for the rest. The beginning
-    /// may end with a repeated part, as in `^/((api/)+)(.*)`.
+    /// Matches the supported regular expressions of `replacePathRegex`: a literal path prefix, then a capture
+    /// group for the rest. The prefix may end with a repeated part, as in `^/((api/)+)(.*)`.
     private static final Pattern PREFIX_REGEX =
             Pattern.compile("""
             (?x) \\^ (?<prefix> LITERAL )
             ( \\(\\( (?<repeated> LITERAL ) \\) (\\+|\\{1,}) \\) )?
             ( \\Q(.*)\\E | \\Q($|.*)\\E | (?<boundary> \\Q($|/.*)\\E | \\Q(/.*|$)\\E | \\Q(/.*)?$\\E ) ) \\$?
             """.replace("LITERAL", "(?:[\\w/~@:=-]|\\\\[+./-]){0,200}+"));
-    /// Matches a literal replacement that ends with a group.
+    /// Matches the supported replacements of `replacePathRegex`: literal text followed by a reference to group 1
+    /// or 3, as in `/new/$1`.
     private static final Pattern PREFIX_REPLACEMENT = Pattern.compile("([^$]*+)\\$([13]|\\{[13]})");
 
-    /// By their names in lower case; empty unless Traefik reads the service's labels.
+    /// Parses the middlewares that a service's labels define, by lower-case name; empty unless `traefik.enable` is
+    /// true.
     public static Map<String, TraefikMiddleware> allOf(Map<String, String> labels) {
         return allOf(labels, false);
     }
 
-    /// Returns the middlewares in a service's labels, by their names in lower case.
+    /// Parses the middlewares that a service's labels define, by lower-case name; empty if Traefik is not enabled
+    /// for the service.
     ///
     /// @param exposesByDefault whether Traefik also reads services without the label `traefik.enable`
     public static Map<String, TraefikMiddleware> allOf(Map<String, String> labels, boolean exposesByDefault) {
@@ -98,19 +106,19 @@ public record TraefikMiddleware(Map<String, String> options) {
         return all;
     }
 
-    /// The names in a list of middlewares.
+    /// Splits a comma-separated list of middlewares into lower-case names without `@docker` or `@swarm`.
     public static List<String> parseNames(String list) {
         return ValueType.split(list.toLowerCase(Locale.ROOT)).stream()
                 .map(TraefikLabels::stripProviderSuffix)
                 .toList();
     }
 
-    /// The members of a chain.
+    /// Returns the names of the middlewares in a `chain` middleware; empty for other types.
     public List<String> chainMembers() {
         return parseNames(stringOption("chain.middlewares"));
     }
 
-    /// Empty also for an address that is not understood.
+    /// Returns the target of a `forwardauth` middleware; empty for other types, and for an unsupported address.
     public Optional<RouteRule.ForwardAuth> authService() {
         try {
             return options.containsKey(ADDRESS) ? Optional.of(forwardAuthRule(List.of())) : Optional.empty();
@@ -119,17 +127,20 @@ public record TraefikMiddleware(Map<String, String> options) {
         }
     }
 
+    /// Returns a copy whose forward-auth address points to the service, port and path of `auth`.
     public TraefikMiddleware withAuthService(RouteRule.ForwardAuth auth) {
         Map<String, String> next = new TreeMap<>(options);
         next.put(ADDRESS, "http://%s:%d%s".formatted(auth.service(), auth.port(), auth.path()));
         return new TraefikMiddleware(next);
     }
 
+    /// Returns the path of the htpasswd file of a `basicauth` middleware, if set.
     public Optional<String> usersFile() {
         return Optional.ofNullable(options.get(USERS_FILE));
     }
 
-    /// Has the users of its file in place of the path, if [TraefikFiles#users] has them.
+    /// Returns a copy with the users from the htpasswd file in place of the path, if `files` has that file; see
+    /// [TraefikFiles#users].
     public TraefikMiddleware withUsers(Map<String, String> files) {
         Optional<String> users = usersFile().map(files::get);
         if (users.isEmpty()) {
@@ -146,14 +157,14 @@ public record TraefikMiddleware(Map<String, String> options) {
         return new TraefikMiddleware(next);
     }
 
-    /// Returns whether it sends the clients of plain HTTP to HTTPS.
+    /// Returns whether this middleware redirects plain HTTP requests to HTTPS.
     public boolean redirectsToHttps() {
         return options.containsKey("redirectscheme.scheme")
                 || Booleans.isTrue(stringOption("headers.sslredirect"))
                 || stringOption("redirectregex.replacement").startsWith("https:");
     }
 
-    /// Present if Panal passes over it.
+    /// Returns a warning that explains the consequence, if Panal ignores this type of middleware.
     public Optional<String> warning() {
         return options.keySet().stream()
                 .findFirst()
@@ -161,9 +172,9 @@ public record TraefikMiddleware(Map<String, String> options) {
                 .map("it has no effect: "::concat);
     }
 
-    /// What it does to the requests for one host.
+    /// Translates the middleware to proxy rules for requests to `host`.
     ///
-    /// @throws IllegalArgumentException with a message for the user
+    /// @throws IllegalArgumentException with a message for the user, if an option is invalid or unsupported
     public List<RouteRule> toRules(String host, HttpsSettings settings) {
         if (usersFile().isPresent()) {
             throw new IllegalArgumentException(
@@ -210,6 +221,9 @@ public record TraefikMiddleware(Map<String, String> options) {
         return RouteRule.ForwardAuth.parse(stringOption(ADDRESS).replaceFirst("^http://tasks\\.", "http://"), headers);
     }
 
+    /// Translates a `replacepathregex` middleware to a rule that replaces a path prefix.
+    ///
+    /// @throws IllegalArgumentException if the middleware does anything other than replace a literal prefix
     private RouteRule replacePrefix() {
         Matcher regex = PREFIX_REGEX.matcher(stringOption("replacepathregex.regex"));
         Matcher replacement = PREFIX_REPLACEMENT.matcher(stringOption("replacepathregex.replacement"));
@@ -228,7 +242,8 @@ public record TraefikMiddleware(Map<String, String> options) {
                 replacement.group(1));
     }
 
-    /// A page in place of a success hides the application, and one for 401 alone lets users sign in.
+    /// Returns no rules for an `errors` middleware that is safe to ignore, and otherwise throws. An error page for
+    /// a success status hides the application, and a page for 401 alone lets users sign in.
     private List<RouteRule> validateErrorPages() {
         if (!listOption("errors.status").stream().allMatch(range -> range.matches("(?!401)[45][0-9-]+"))) {
             throw new IllegalArgumentException(
@@ -257,7 +272,8 @@ public record TraefikMiddleware(Map<String, String> options) {
                 : List.of(check);
     }
 
-    /// Tries the expression on one address of the host. Its form makes sure that all others fare alike.
+    /// Translates a `redirectregex` middleware to a host redirect, by testing the expression on a sample URL of
+    /// the host. The supported form of expression guarantees the same result for all other URLs.
     private List<RouteRule> redirectRules(String host) {
         if (host.equals(Route.ANY_HOST)) {
             throw new IllegalArgumentException("Panal redirects only for a rule with Host");
@@ -370,7 +386,9 @@ public record TraefikMiddleware(Map<String, String> options) {
         return Integer.parseInt("0" + stringOption(option));
     }
 
-    /// @return empty unless the type keeps nobody out
+    /// Describes the consequence of ignoring a middleware type that restricts no access.
+    ///
+    /// @return empty if Panal does not ignore the type
     private static Optional<String> effectOfOmitting(String type) {
         return switch (type) {
             case "retry" -> Optional.of("Panal tries another task only if it gets no connection");

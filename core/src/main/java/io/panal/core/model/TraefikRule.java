@@ -10,22 +10,24 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Reads the rule of a router of Traefik 2 or 3: matchers with `&&`, `||`, `!` and brackets.
+/// Parses a router rule of Traefik 2 or 3 into routes: matchers combined with `&&`, `||`, `!` and parentheses.
 ///
-/// A matcher that Panal does not know counts as true, also after `!`, so the routes still say what the rule
-/// may cover.
+/// An unsupported matcher counts as true, even after `!`, so the routes still show which requests the rule may
+/// match.
 final class TraefikRule {
     private static final Pattern TOKEN = Pattern.compile("`[^`]*+`|\"[^\"\\\\]*+\"|\\w++|&&|\\|\\||\\S");
     private static final int EXPRESSION_CHARACTERS_MAX = 500;
     private static final int DEPTH_MAX = 20;
     private static final int MATCHES_MAX = 200;
-    /// The matches that all rules of one service may create while they are read. Each `&&` multiplies them.
+    /// Limits the host and path combinations created while parsing all rules of a service. Each `&&` multiplies
+    /// the combinations.
     static final int WORK_MAX = 1_000;
 
     /// Matches the expressions of `HostRegexp` that accept all hosts, in the syntax of Traefik 3 and 2.
     private static final Pattern ALL_HOSTS = Pattern.compile("\\^?\\.[*+]\\$?|\\{\\w+:\\.[*+]}");
 
-    /// One alternative of a rule. An empty host or path matches all.
+    /// A combination of host and path that a rule matches, minus the hosts and paths of negated matchers. A rule
+    /// is a list of such alternatives. An empty host or path matches everything.
     private record Match(String host, String path, List<String> excludedHosts, List<String> excludedPaths) {
         static final List<Match> ALL = List.of(new Match("", ""));
 
@@ -33,15 +35,19 @@ final class TraefikRule {
             this(host, path, List.of(), List.of());
         }
 
+        /// Returns how much this match counts towards the limit on the work of parsing a rule.
         int parsingCost() {
             return 1 + excludedHosts.size() + excludedPaths.size();
         }
 
+        /// Returns whether the exclusions cover the match's own host or path, so that no request can match.
         boolean isContradictory() {
             return excludedHosts.contains(host)
                     || excludedPaths.stream().anyMatch(excluded -> Route.includes(excluded, path));
         }
 
+        /// Returns a route rule for the excluded hosts and paths that lie within this match; empty if there
+        /// are none.
         List<RouteRule> exclusions() {
             List<String> hosts = host.isEmpty() ? excludedHosts : List.of();
             List<String> paths = excludedPaths.stream()
@@ -62,7 +68,8 @@ final class TraefikRule {
         TOKEN.matcher(text).results().forEach(token -> tokens.add(token.group()));
     }
 
-    /// Returns how many matches the reading of a rule creates. It stops soon after [#WORK_MAX].
+    /// Returns the cost of parsing a rule: the number of host and path combinations created, plus the exclusions
+    /// in the combinations. Stops expanding soon after [#WORK_MAX].
     static int measureWork(String text) {
         var rule = new TraefikRule(text);
         var _ = rule.parseOr(0, false);
@@ -100,12 +107,14 @@ final class TraefikRule {
         return List.copyOf(routes);
     }
 
-    /// See [RouteClaim.Router].
+    /// Returns the substrings that a host must contain to match, for each part of the rule that yields no route;
+    /// see [RouteClaim.Router].
     List<List<String>> vagueHosts() {
         return List.copyOf(vagueHosts);
     }
 
-    /// Words that each match of an expression contains: those before its first bracket and after its last one.
+    /// Returns literal words that every match of a host regex contains, taken from before the first and after the
+    /// last bracket. Returns an empty list if the expression is too complex.
     private static List<String> requiredSubstrings(String expression) {
         if (expression.length() > EXPRESSION_CHARACTERS_MAX || expression.matches("(?s).*\\\\[xpPQ0-9].*")) {
             return List.of();
@@ -120,12 +129,12 @@ final class TraefikRule {
                 .toList();
     }
 
-    /// Whether the routes cover exactly what the rule does.
+    /// Returns whether the rule is fully supported, so that the routes match exactly the same requests.
     boolean isUnderstood() {
         return isUnderstood;
     }
 
-    /// Reads operands with `||` between them. A negation passes down to the matchers, by De Morgan's laws.
+    /// Parses operands joined by `||`. A negation is pushed down to the matchers, by De Morgan's laws.
     private List<Match> parseOr(int depth, boolean isNegated) {
         List<Match> matches = parseAnd(depth, isNegated);
         while (consumeIfNext("||")) {
@@ -135,6 +144,8 @@ final class TraefikRule {
         return matches;
     }
 
+    /// Parses operands joined by `&&`, and returns the matches of the expression, or of the negated expression if
+    /// `isNegated` is set.
     private List<Match> parseAnd(int depth, boolean isNegated) {
         List<Match> matches = parseTerm(depth, isNegated);
         while (consumeIfNext("&&")) {
@@ -144,6 +155,8 @@ final class TraefikRule {
         return matches;
     }
 
+    /// Returns the union of two lists of alternatives. Beyond the size or work limit, marks the rule as
+    /// unsupported and returns only the first list.
     private List<Match> unite(List<Match> matches, List<Match> others) {
         if (matches.size() >= MATCHES_MAX || matchesCreated > WORK_MAX) {
             isUnderstood = false;
@@ -152,6 +165,8 @@ final class TraefikRule {
         return concat(matches, others);
     }
 
+    /// Returns the pairwise intersections of two lists of alternatives. Beyond the size or work limit, marks the
+    /// rule as unsupported and matches every request.
     private List<Match> intersect(List<Match> matches, List<Match> others) {
         if ((long) matches.size() * others.size() > MATCHES_MAX) {
             return markUnsupported();
@@ -180,6 +195,8 @@ final class TraefikRule {
                 : Stream.concat(first.stream(), second.stream()).toList();
     }
 
+    /// Returns the more specific of two path patterns. Marks the rule as unsupported if neither pattern includes
+    /// the other.
     private String narrowerPath(String one, String other) {
         if (Route.includes(one, other)) {
             return other;
@@ -188,11 +205,14 @@ final class TraefikRule {
         return one;
     }
 
+    /// Combines the host conditions from both sides of `&&`. Marks the rule as unsupported if both are set and
+    /// differ.
     private String intersectHosts(String one, String other) {
         isUnderstood &= one.isEmpty() || other.isEmpty() || one.equals(other);
         return one.isEmpty() || (one.startsWith("^") && !other.isEmpty()) ? other : one;
     }
 
+    /// Parses a single operand: a negation, an expression in parentheses, or a matcher.
     private List<Match> parseTerm(int depth, boolean isNegated) {
         if (matchesCreated > WORK_MAX) {
             tokens.clear();
@@ -208,6 +228,7 @@ final class TraefikRule {
         return matches;
     }
 
+    /// Parses the argument list of a matcher such as `Host` or `PathPrefix` into matches.
     private List<Match> parseMatcher(String name, boolean isNegated) {
         List<Match> matches = new ArrayList<>();
         for (boolean hasMore = consumeIfNext("(");
@@ -224,13 +245,17 @@ final class TraefikRule {
         return isNegated ? negate(matches) : matches;
     }
 
+    /// Converts an argument of a matcher to a host or path match. Marks the rule as unsupported for an unknown
+    /// matcher or pattern.
+    ///
+    /// @param matcher the matcher's name in lower case
     private Match readArgument(String matcher, String argument) {
         if (matcher.equals("hostregexp") && ALL_HOSTS.matcher(argument).matches()) {
             return new Match("", "");
         }
         if (matcher.equals("hostregexp") || (matcher.equals("host") && argument.contains("*"))) {
             isUnderstood = false;
-            // With this character it is no host name.
+            // The `^` makes the value invalid as a host name, so that no route results.
             return new Match("^" + argument, "");
         }
         boolean isLiteral =
@@ -263,6 +288,7 @@ final class TraefikRule {
                 : markUnsupported();
     }
 
+    /// Marks the rule as not fully supported, and returns a match for every request.
     private List<Match> markUnsupported() {
         matchesCreated++;
         isUnderstood = false;

@@ -8,22 +8,27 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Somebody who reaches the Engine API with a key of their own. An id is never used again, and a name may be.
+/// An account that accesses the Engine API with a personal client key. Ids are never reused, but names may be.
 ///
-/// @param isRemoved the record stays until its key has expired, so that a refusal can say why
+/// @param isRemoved whether the user was removed. The record stays until the key has expired, so that a rejection
+///     can give the reason
 public record User(Id<User> id, Meta meta, String name, Rights rights, Key key, boolean isRemoved)
         implements Stored<User> {
-    /// The TCP port at which managers answer users.
+    /// The TCP port on which managers serve the Engine API to users.
     public static final int PORT = 2386;
 
-    /// @param fingerprint SHA-256 of the certificate's public key, in hex
+    /// The fingerprint and expiry time of a user's client key.
+    ///
+    /// @param fingerprint the SHA-256 of the certificate's public key, in hex
     public record Key(String fingerprint, Instant expiresAt) {}
 
-    /// @param view names of stacks
-    /// @param deploy names of stacks; includes viewing them
+    /// A user's permissions and quotas.
+    ///
+    /// @param view the names of the stacks that the user may view
+    /// @param deploy the names of the stacks that the user may deploy, and also view
     /// @param tasks the most tasks of each stack
-    /// @param nanoCpus the most processors of each stack, in billionths; 0 for no quota
-    /// @param memoryBytes the most memory of each stack; 0 for no quota
+    /// @param nanoCpus the CPU quota of each stack, in billionths of a core; 0 for no quota
+    /// @param memoryBytes the memory quota of each stack; 0 for no quota
     public record Rights(
             boolean admin,
             List<String> view,
@@ -44,11 +49,13 @@ public record User(Id<User> id, Meta meta, String name, Rights rights, Key key, 
                     : grants;
         }
 
+        /// Creates rights without CPU or memory quotas.
         public Rights(boolean admin, List<String> view, List<String> deploy, Grants grants, long tasks) {
             this(admin, view, deploy, grants, tasks, 0, 0);
         }
 
-        /// Returns the granted features. A deployer of an earlier release keeps those that it had.
+        /// Returns the features granted to the user. A non-admin user created by an earlier release keeps the
+        /// features that were allowed then.
         public List<Grant> features() {
             return grants.features()
                     .map(words -> Stream.of(Grant.values())
@@ -57,13 +64,15 @@ public record User(Id<User> id, Meta meta, String name, Rights rights, Key key, 
                     .orElseGet(this::impliedFeatures);
         }
 
+        /// Returns the features of a user without a stored feature list, as earlier releases allowed.
         private List<Grant> impliedFeatures() {
             return deploy.isEmpty() ? List.of() : Grant.LEGACY_DEFAULTS;
         }
 
-        /// Returns these rights with exactly the given features.
+        /// Returns a copy that grants exactly these features.
         ///
-        /// It stores no list if an earlier release would allow the same, so such keys can change in an upgrade.
+        /// No list is stored if an earlier release would allow the same features, so that such users can be
+        /// changed during an upgrade.
         public Rights withFeatures(List<Grant> features) {
             List<Grant> sorted = features.stream().distinct().sorted().toList();
             Optional<List<String>> words = sorted.equals(impliedFeatures())
@@ -72,20 +81,24 @@ public record User(Id<User> id, Meta meta, String name, Rights rights, Key key, 
             return new Rights(admin, view, deploy, grants.withFeatures(words), tasks, nanoCpus, memoryBytes);
         }
 
+        /// Returns whether the user may view the stack, which the right to deploy includes.
         public boolean canView(String stack) {
             return canDeploy(stack) || view.contains(stack);
         }
 
+        /// Returns whether the user may deploy the stack. An administrator may deploy every stack.
         public boolean canDeploy(String stack) {
             return admin || deploy.contains(stack);
         }
     }
 
-    /// What a deployer's services may use outside their stacks.
+    /// The resources outside the user's own stacks that a non-admin user's services may use.
     ///
-    /// @param names the names of hosts; `*.example.com` is every name below that
-    /// @param repositories secrets to which volumes may be saved; that is no right to read them
-    /// @param features the names of [Grant]s, which [Rights#features] reads; absent in a key of an earlier release
+    /// @param names the host names; `*.example.com` covers all subdomains
+    /// @param repositories the secrets of the repositories to which volumes may be backed up, without the right to
+    ///     read the secrets
+    /// @param features the names of [Grant]s, which [Rights#features] parses; absent for a key from an earlier
+    ///     release
     public record Grants(
             List<String> names,
             List<String> ports,
@@ -107,13 +120,14 @@ public record User(Id<User> id, Meta meta, String name, Rights rights, Key key, 
             return new Grants(names, ports, networks, secrets, repositories, next);
         }
 
+        /// Returns whether a granted host name or wildcard covers `host`.
         public boolean allowsHost(String host) {
             return names.stream()
                     .anyMatch(name -> name.startsWith("*.") ? host.endsWith(name.substring(1)) : name.equals(host));
         }
     }
 
-    /// Why the key is not accepted; empty if it is.
+    /// Returns the error message if the user was removed or the key has expired; empty if the key is accepted.
     public Optional<String> refusal(Instant now) {
         if (isRemoved) {
             return Optional.of("user %s was removed".formatted(name));
@@ -125,6 +139,7 @@ public record User(Id<User> id, Meta meta, String name, Rights rights, Key key, 
                                 .formatted(name, key.expiresAt()));
     }
 
+    /// Returns a copy marked as removed, whose key is rejected.
     public User markRemoved() {
         return new User(id, meta, name, rights, key, true);
     }

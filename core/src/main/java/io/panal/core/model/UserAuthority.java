@@ -3,15 +3,17 @@ package io.panal.core.model;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Certifies the managers to [User]s. It is not the nodes' authority, so `swarm ca --rotate` breaks no context.
+/// The CA that issues the server certificates which managers present to [User]s. This CA is separate from the
+/// nodes' CA, so `swarm ca --rotate` breaks no Docker context.
 ///
-/// @param certificate PEM
-/// @param key PEM; never shown by the API
-/// @param hosts further names and addresses under which users reach managers
+/// @param certificate the CA certificate in PEM
+/// @param key the CA key in PEM; never shown by the API
+/// @param hosts the additional names and addresses under which users reach managers
 public record UserAuthority(Id<UserAuthority> id, Meta meta, String certificate, String key, List<String> hosts)
         implements Stored<UserAuthority> {
     public static final Id<UserAuthority> ID = new Id<>("users");
 
+    /// Returns a copy with more names and addresses added for the managers' certificates, without duplicates.
     public UserAuthority withHosts(List<String> more) {
         return new UserAuthority(
                 id,
@@ -21,6 +23,7 @@ public record UserAuthority(Id<UserAuthority> id, Meta meta, String certificate,
                 Stream.concat(hosts.stream(), more.stream()).distinct().toList());
     }
 
+    /// Returns a copy with the certificate and key of `next`, keeping the host names.
     public UserAuthority withKeyOf(UserAuthority next) {
         return new UserAuthority(id, meta, next.certificate, next.key, hosts);
     }

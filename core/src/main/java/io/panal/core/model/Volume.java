@@ -9,12 +9,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// A named local volume that belongs to one node. Tasks that mount it run only there.
+/// A pinned volume: a named local volume that a single node owns. Tasks that mount the volume run only on that
+/// node.
 ///
-/// @param name unique in the swarm, and the volume's name on its node
-/// @param labels the labels of the mounts that name it; kept when their services are removed
-/// @param condition the volume's condition, as its owner reports it
-/// @param addresses the overlay addresses that it reserves for its writers
+/// @param name the volume's name on the node, unique in the swarm
+/// @param labels the labels from the volume's mounts; kept when the services are removed
+/// @param condition the volume's condition, as reported by the owner node
+/// @param addresses the overlay addresses reserved for the slots that write to the volume
 public record Volume(
         Id<Volume> id,
         Meta meta,
@@ -32,16 +33,16 @@ public record Volume(
         addresses = List.copyOf(addresses);
     }
 
-    /// Where the data is.
+    /// Records which node holds the authoritative data of a volume.
     ///
-    /// @param node the owner; empty after a user has given the data up, until a task needs the volume again
-    /// @param hostname the owner's host name, for messages after it was removed from the swarm
-    /// @param epoch a number from 1; grows whenever other data becomes the volume. No task starts on a copy of a
-    ///     lower epoch
-    /// @param arrival the id of the transfer whose copy is the data of this epoch; empty if the owner creates it
-    /// @param former nodes that may still have a copy of a lower epoch under the volume's name
-    /// @param isRestored whether this comes from a backup of the swarm's state, so that a node may have a later
-    ///   epoch
+    /// @param node the owner; empty after a user has abandoned the data, until a task needs the volume again
+    /// @param hostname the owner's host name, for messages after the node's removal from the swarm
+    /// @param epoch a number from 1 that grows whenever another copy becomes the volume. No task starts on a copy
+    ///     of a lower epoch
+    /// @param arrival the id of the transfer that produced this epoch's data; empty if the owner creates the data
+    /// @param former the previous owners, which may still have a copy of a lower epoch under the volume's name
+    /// @param isRestored whether this record comes from a backup of the swarm's state, so that a node may have a
+    ///     later epoch
     public record Ownership(
             Optional<Id<Node>> node,
             String hostname,
@@ -49,14 +50,17 @@ public record Volume(
             String arrival,
             List<PreviousOwner> former,
             boolean isRestored) {
-        /// The arrival of an epoch whose data is the copy that the owner has kept from an earlier epoch.
+        /// The value of `arrival` after a failback, when the data is the copy that the owner has kept from an
+        /// earlier epoch.
         public static final String FAILBACK = "failback";
 
         public Ownership {
             former = List.copyOf(former);
         }
 
-        /// The next epoch. The present owner becomes a former one.
+        /// Returns the ownership for the next epoch, in which the current owner is listed as a previous owner.
+        ///
+        /// @param isMoved whether the new owner has a verified copy of all data
         Ownership nextEpoch(Optional<Node> owner, String transfer, boolean isMoved) {
             Optional<Id<Node>> at = owner.map(Node::id);
             List<PreviousOwner> all = Stream.concat(
@@ -69,31 +73,38 @@ public record Volume(
         }
     }
 
-    /// @param isMoved whether a checked copy took over all its data, so that the node may delete its own later
+    /// A node that owned a volume earlier and may still have a stale copy.
+    ///
+    /// @param isMoved whether all data has moved to a verified copy, so that the node may delete the stale copy
+    ///     later
     public record PreviousOwner(Id<Node> node, boolean isMoved) {}
 
-    /// @param sizeBytes the size of its files when they were last measured
-    /// @param notice what the owner still waits for; empty if nothing
-    /// @param diskFault why the volume's file system takes no writes; empty if it takes them
+    /// The status of a volume, as reported by the owner node.
+    ///
+    /// @param sizeBytes the size of the files at the last measurement
+    /// @param notice a message on what the owner still waits for; empty if nothing
+    /// @param diskFault the reason why the volume's file system accepts no writes; empty if writes work
     public record Condition(State state, long sizeBytes, String notice, Optional<DiskFault> diskFault) {
+        /// Creates a volume status without a disk fault.
         public Condition(State state, long sizeBytes, String notice) {
             this(state, sizeBytes, notice, Optional.empty());
         }
 
+        /// Returns a copy with the result of the last test write; empty means that writes work.
         public Condition withDiskFault(Optional<DiskFault> next) {
             return new Condition(state, sizeBytes, notice, next);
         }
     }
 
-    /// Says how a test write to a volume's file system has gone wrong.
+    /// The way in which a test write to a volume's file system has failed: with an error, or by hanging.
     public enum DiskFault {
         FAILED,
         STALLED
     }
 
-    /// Whether the owner has the data of the present epoch.
+    /// Indicates whether the owner node has the volume's data of the current epoch.
     public enum State {
-        /// The owner has not confirmed it yet.
+        /// The owner node has not yet confirmed having the data.
         EXPECTED,
         PRESENT,
         MISSING,
@@ -101,24 +112,28 @@ public record Volume(
         REMOVING
     }
 
-    /// What a node has under a name.
+    /// Classifies the data that a node has under a volume's name.
     public enum Content {
         NOTHING,
         EMPTY,
         FILLED,
-        /// A volume with a file system of its own.
+        /// The volume mounts a separate file system.
         SHARED
     }
 
-    /// @param last how the last move, restore or take-over ended
-    /// @param standbys empty for a volume without any, which release 0.2.0 can read
+    /// The state of a volume's moves, restores and standby replicas.
+    ///
+    /// @param last the outcome of the last move, restore or failover
+    /// @param standbys the replication state; empty for a volume without standbys, so that release 0.2.0 can read
+    ///     the record
     public record Transfers(Optional<Transfer> current, Optional<Outcome> last, Optional<Standbys> standbys) {}
 
-    /// A move or a restore: the target makes a copy, which becomes the volume by one entry of the log.
+    /// A move or restore of a volume in progress. The target node builds a copy, which a single Raft entry then
+    /// makes the volume.
     ///
-    /// @param id an id that is the same for all volumes that move together
+    /// @param id an id shared by all volumes that move together
     /// @param backup the source of a restore; empty for a move
-    /// @param handover present for a move to a copy that the target has already
+    /// @param handover the state of a move to a copy that the target already has; empty otherwise
     public record Transfer(
             String id,
             Id<Node> target,
@@ -126,49 +141,59 @@ public record Volume(
             Phase phase,
             Progress progress,
             Optional<Handover> handover) {
+        /// Creates a transfer in the copying phase.
+        ///
+        /// @param backup the source of a restore; empty for a move
         public static Transfer start(String id, Id<Node> target, Optional<RestoreSource> backup) {
             return new Transfer(id, target, backup, Phase.COPYING, Progress.NONE, Optional.empty());
         }
 
+        /// Returns the transfer in another phase, with the progress reset.
         public Transfer withPhase(Phase next) {
             return new Transfer(id, target, backup, next, Progress.NONE, handover);
         }
 
+        /// Returns the transfer with the target node's latest progress.
         public Transfer withProgress(Progress next) {
             return new Transfer(id, target, backup, phase, next, handover);
         }
 
+        /// Returns the transfer with the state of a move to a copy that the target already has.
         public Transfer withHandover(Handover next) {
             return new Transfer(id, target, backup, phase, progress, Optional.of(next));
         }
 
+        /// Returns whether the transfer returns the volume to the node that was the owner before a failover.
         public boolean isFailback() {
             return handover.map(Handover::cause).equals(Optional.of(Handover.Cause.FAILBACK));
         }
     }
 
-    /// The steps of a transfer, in their order. Until its end, the owner stays the same.
+    /// The phases of a volume transfer, in order. The owner stays the same until the transfer ends.
     public enum Phase {
-        /// The target copies while the tasks run.
+        /// The target node copies the data while the tasks run.
         COPYING,
-        /// The tasks stop.
+        /// The tasks that mount the volume are being stopped.
         STOPPING,
-        /// Nothing uses the volume. The target copies the rest, verifies it, and writes it to its disk.
+        /// No task uses the volume. The target node copies the rest, verifies the copy, and syncs the copy to
+        /// disk.
         FINISHING
     }
 
-    /// @param totalBytes 0 if unknown
-    /// @param isDone whether the target has done its work of the present phase
+    /// The progress of the current phase of a volume transfer.
+    ///
+    /// @param totalBytes the bytes to copy; 0 if unknown
+    /// @param isDone whether the target node has finished the current phase
     public record Progress(long doneBytes, long totalBytes, boolean isDone) {
         public static final Progress NONE = new Progress(0, 0, false);
     }
 
-    /// Where a restore takes the data from: a snapshot in a repository of restic, or a copy that the target has.
+    /// The source of a restore: a snapshot in a restic repository, or a local copy on the target node.
     ///
-    /// @param repository the secret with its address and password; empty for a copy
-    /// @param volume the name under which it was saved, or that of the copy
-    /// @param snapshot its id; empty for a copy
-    /// @param isAlone whether the user has accepted that the service's other volumes stay as they are
+    /// @param repository the secret with the repository's address and password; empty for a local copy
+    /// @param volume the name under which the volume was saved, or the name of the copy
+    /// @param snapshot the snapshot's id; empty for a local copy
+    /// @param isAlone whether the user has accepted that the service's other volumes stay unchanged
     /// @param together all volumes of a restore that has several transfers; otherwise empty
     public record RestoreSource(
             Optional<Id<Secret>> repository, String volume, String snapshot, boolean isAlone, List<String> together) {
@@ -177,24 +202,24 @@ public record Volume(
         }
     }
 
-    /// How a transfer or a backup has ended.
+    /// The final status of a volume transfer or backup.
     public enum Ending {
         GOOD,
         FAILED,
         CANCELLED
     }
 
-    /// The end of a transfer or a backup.
+    /// The result of a finished volume transfer or backup.
     ///
-    /// @param error empty if it succeeded
-    /// @param result the id of a transfer's target, or of a backup's snapshot
-    /// @param warning what has failed after a good backup; empty if nothing
+    /// @param error the error message; empty on success
+    /// @param result the id of a transfer's target node, or of a backup's snapshot
+    /// @param warning a failure that followed a successful backup; empty if there is none
     /// @param size the size of a backup's files
     public record Outcome(
             String id, Instant at, Ending ending, String error, String result, String warning, Optional<Size> size) {
         private static final String CANCELLATION = "it was cancelled";
 
-        /// Release 0.2.0 writes no ending, and puts the warning after the result.
+        /// Converts records of release 0.2.0, which have no `ending` and append the warning to `result`.
         public Outcome {
             if (ending == null) {
                 Ending bad = error.equals(CANCELLATION) ? Ending.CANCELLED : Ending.FAILED;
@@ -207,38 +232,52 @@ public record Volume(
             }
         }
 
+        /// Creates an outcome that is successful if `error` is empty, and failed otherwise.
         public Outcome(String id, Instant at, String error, String result) {
             this(id, at, error.isEmpty() ? Ending.GOOD : Ending.FAILED, error, result, "", Optional.empty());
         }
 
+        /// Creates the outcome of a transfer or backup that was cancelled.
         public static Outcome ofCancellation(String id, Instant at, String result) {
             return new Outcome(id, at, Ending.CANCELLED, CANCELLATION, result, "", Optional.empty());
         }
 
+        /// Returns whether the transfer or backup has succeeded.
         public boolean isGood() {
             return ending == Ending.GOOD;
         }
 
+        /// Returns whether the transfer or backup has failed. A cancellation is not a failure.
         public boolean isFailed() {
             return ending == Ending.FAILED;
         }
     }
 
-    /// @param formerBytes the size of the last plausible backup before it; 0 if there was none
-    /// @param isMeant whether it was saved for its own sake, and not only beside another volume
-    /// @param isDump whether it is of a dump
+    /// The size of a backup, with a baseline for detecting a suspiciously small backup.
+    ///
+    /// @param formerBytes the size of the previous plausible backup; 0 if there was none
+    /// @param isMeant whether this volume's backup was requested, rather than only made together with another
+    ///     volume's
+    /// @param isDump whether the backup holds a dump command's output
     public record Size(long bytes, long formerBytes, boolean isMeant, boolean isDump) {
+        /// Returns whether a requested backup is empty, or any backup has shrunk below a hundredth of the
+        /// previous size.
         public boolean isSuspiciouslySmall() {
             return (bytes == 0 && isMeant) || isShrunken(bytes, formerBytes);
         }
 
+        /// Returns whether a backup has become empty or smaller than a hundredth of the baseline
+        /// `plausibleBytes`.
         public static boolean isShrunken(long bytes, long plausibleBytes) {
             return bytes == 0 ? plausibleBytes > 0 : bytes < plausibleBytes / 100;
         }
     }
 
-    /// @param current a backup, or the check of one
-    /// @param settledUntil the time of day up to which scheduled backups were started; empty without a schedule
+    /// The backup state of a volume: the current run, the last results, and the progress through the schedule.
+    ///
+    /// @param current the running backup or verification
+    /// @param settledUntil the wall-clock time up to which scheduled backups were started; empty without a
+    ///     schedule
     public record Backups(
             Optional<Run> current,
             Optional<Outcome> last,
@@ -248,11 +287,13 @@ public record Volume(
         static final Backups NONE =
                 new Backups(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
 
+        /// Returns a copy with `run` as the backup or verification in progress.
         public Backups withRun(Run run) {
             return new Backups(Optional.of(run), last, lastGood, settledUntil, checks);
         }
 
-        /// The size with which the current run's is compared; 0 if any size is right.
+        /// Returns the baseline size against which the current backup is checked for shrinkage; 0 if any size
+        /// is accepted.
         public long plausibleBytes() {
             if (current.filter(Run::acceptsSize).isPresent()) {
                 return 0;
@@ -262,7 +303,8 @@ public record Volume(
                     .orElse(0L);
         }
 
-        /// The end of the current run.
+        /// Returns a copy with no current run, and with `outcome` recorded as the last backup or the last
+        /// verification.
         public Backups withRunEnded(Outcome outcome) {
             return current.flatMap(Run::check).isPresent()
                     ? withCheckEnded(outcome)
@@ -274,6 +316,7 @@ public record Volume(
                             checks);
         }
 
+        /// Returns a copy with no current run, and with `outcome` recorded as the last verification.
         public Backups withCheckEnded(Outcome outcome) {
             var next = new Checks(
                     Optional.of(outcome),
@@ -282,10 +325,13 @@ public record Volume(
             return new Backups(Optional.empty(), last, lastGood, settledUntil, Optional.of(next));
         }
 
+        /// Returns a copy in which scheduled backups up to `until` count as started; empty means no schedule.
         public Backups withSettledUntil(Optional<Instant> until) {
             return new Backups(current, last, lastGood, until, checks);
         }
 
+        /// Returns a copy in which scheduled verifications up to `until` count as started; empty means no
+        /// schedule.
         public Backups withChecksSettledUntil(Optional<Instant> until) {
             return until.equals(checks.flatMap(Checks::settledUntil))
                     ? this
@@ -299,16 +345,18 @@ public record Volume(
         }
     }
 
-    /// How `panal volume verify` has ended; as in [Backups].
+    /// The last results of `panal volume verify`, and the progress through the verification schedule, as in
+    /// [Backups].
     public record Checks(Optional<Outcome> last, Optional<Outcome> lastGood, Optional<Instant> settledUntil) {}
 
-    /// A backup that the owner is making or checking.
+    /// A backup that the volume's owner node is making or verifying.
     ///
-    /// @param id an id that is the same for all volumes that are saved together
+    /// @param id an id shared by all volumes that are saved together
     /// @param repository the secret with the repository's address and password
-    /// @param origin the volume for which it was asked, whose labels apply to companions without their own
-    /// @param acceptsSize whether the user has said that its size is right, however small
-    /// @param awaitsBudget whether a disruption budget forbids its pause at present
+    /// @param origin the volume whose backup was requested, and whose labels apply to accompanying volumes without
+    ///     labels
+    /// @param acceptsSize whether the user has accepted the size, however small
+    /// @param awaitsBudget whether a disruption budget currently forbids pausing the tasks
     public record Run(
             String id,
             Id<Secret> repository,
@@ -317,15 +365,20 @@ public record Volume(
             Optional<Check> check,
             boolean acceptsSize,
             boolean awaitsBudget) {
+        /// Returns a copy that records whether the backup waits for a disruption budget to allow pausing the
+        /// tasks.
         public Run withAwaitsBudget(boolean awaits) {
             return new Run(id, repository, startedAt, origin, check, acceptsSize, awaits);
         }
     }
 
-    /// @param command the command for `sh -c` in the service's container; empty for its health check
-    /// @param revisions the services that may run on the restored volumes, as they were when it was judged
-    /// @param partners the services that those need, in the order of their start; only for the run's origin
-    /// @param gaps why services were left out; only a message, which older releases may ignore
+    /// The plan for verifying a backup, by running services on the restored snapshot.
+    ///
+    /// @param command the command for `sh -c` in the service's container; empty to use the health check
+    /// @param revisions the revisions of the services that may run on the restored volumes, as of the request's
+    ///     validation
+    /// @param partners the services that these services need, in start order; only for the run's origin
+    /// @param gaps the reasons why services were left out; only a message, which older releases may ignore
     public record Check(
             String snapshot,
             String command,
@@ -338,13 +391,15 @@ public record Volume(
             revisions = List.copyOf(revisions);
         }
 
+        /// Returns whether the service's current revision may run on the restored volumes in this
+        /// verification.
         public boolean admits(Service service) {
             // Release 0.2.0 stored no revisions.
             return (command.isEmpty() && revisions.isEmpty()) || revisions.contains(service.revision());
         }
     }
 
-    /// A volume that has no owner yet.
+    /// Creates a volume that has no owner node yet.
     public static Volume create(Id<Volume> id, String name, Map<String, String> labels) {
         return new Volume(
                 id,
@@ -358,53 +413,63 @@ public record Volume(
                 List.of());
     }
 
+    /// Returns the node that holds the volume's data; empty if the volume is not pinned to a node at present.
     public Optional<Id<Node>> owner() {
         return home.node();
     }
 
+    /// Returns whether `node` holds the volume's authoritative data.
     public boolean isOwnedBy(Id<Node> node) {
         return owner().filter(node::equals).isPresent();
     }
 
+    /// Returns the move or restore in progress, if any.
     public Optional<Transfer> transfer() {
         return transfers.current();
     }
 
+    /// Returns the state of a running move to a copy that the target node already has, if any.
     public Optional<Handover> handover() {
         return transfer().flatMap(Transfer::handover);
     }
 
+    /// Returns the volume's replication state, which has no entries for a volume without standbys.
     public Standbys standbys() {
         return transfers.standbys().orElse(Standbys.NONE);
     }
 
+    /// Returns the volume's current replica on another node, if any.
     public Optional<Standby> standby() {
         return standbys().current();
     }
 
+    /// Returns the replication round to the standby that is in progress, if any.
     public Optional<Standby.Round> runningRound() {
         return standby().map(Standby::round).filter(Standby.Round::isRunning);
     }
 
-    /// Whether a transfer needs all its tasks to be stopped.
+    /// Returns whether a transfer has reached a phase in which all tasks that mount the volume must be stopped.
     public boolean isHeld() {
         return transfer().filter(transfer -> transfer.phase() != Phase.COPYING).isPresent();
     }
 
-    /// The current backup, if its method may be a pause. Only the owner knows whether it can take a snapshot.
+    /// Returns the running backup if that backup may pause the tasks. Only the owner node can determine whether a
+    /// file system snapshot is possible instead.
     public Optional<Run> pausingBackup() {
         return backups.current()
                 .filter(run -> run.check().isEmpty()
                         && VolumeSettings.of(this).method().stream().allMatch(VolumeSettings.Method.PAUSE::equals));
     }
 
-    /// Whether its owner may pause its tasks at any moment.
+    /// Returns whether the owner node may pause the volume's tasks at any moment, for a backup or a replication
+    /// round.
     public boolean mayPause() {
         return pausingBackup().filter(run -> !run.awaitsBudget()).isPresent()
                 || runningRound().isPresent();
     }
 
-    /// The nodes that get orders about it: its owner, former owners, a transfer's target, and those of standbys.
+    /// Returns the nodes that get orders about the volume: the owner, previous owners, a transfer's target, and
+    /// the standbys' nodes.
     public List<Id<Node>> nodes() {
         return Stream.of(
                         owner().stream(),
@@ -416,9 +481,10 @@ public record Volume(
                 .toList();
     }
 
-    /// Gives it to a node, which uses its own volume of this name, or creates an empty one.
+    /// Returns the volume with `node` as the owner, which uses an existing local volume of this name or creates an
+    /// empty volume.
     ///
-    /// @throws IllegalStateException if it has an owner
+    /// @throws IllegalStateException if the volume already has an owner
     public Volume pinnedTo(Node node) {
         if (owner().isPresent()) {
             throw new IllegalStateException("volume %s belongs to %s".formatted(name, owner().get()));
@@ -426,12 +492,14 @@ public record Volume(
         return withNewEpoch(home.nextEpoch(Optional.of(node), "", false), 0);
     }
 
-    /// It has no owner any more. The former one keeps its copy under another name.
+    /// Returns the volume with the data abandoned and no owner. The previous owner keeps the old copy under
+    /// another name.
     public Volume withoutOwner() {
         return withNewEpoch(home.nextEpoch(Optional.empty(), "", false), 0);
     }
 
-    /// The copy of the present transfer becomes the volume.
+    /// Returns the volume after a successful move or restore, with the copy on `target` as the data of a new
+    /// epoch.
     public Volume completeTransfer(Node target, Instant now) {
         Transfer done = transfer().orElseThrow();
         Ownership next = home.nextEpoch(Optional.of(target), done.id(), done.backup().isEmpty());
@@ -440,9 +508,10 @@ public record Volume(
                 .withTransferEnded("", now);
     }
 
-    /// The copy of its standby becomes the volume. The previous owner keeps its own under another name.
+    /// Returns the volume after a failover, in which the standby's copy becomes the data. The previous owner keeps
+    /// the old copy under another name.
     ///
-    /// @param request the id of the user's request; empty if the leader has decided
+    /// @param request the id of the user's request; empty for an automatic failover
     /// @param loss the time from the copy to the last possible write
     public Volume failOverTo(Node target, String request, Duration loss, Instant now) {
         Standby used = standby().orElseThrow();
@@ -467,7 +536,7 @@ public record Volume(
                         target.id().value()));
     }
 
-    /// Ends a handover: the standby has all writes, and becomes the volume.
+    /// Returns the volume after a lossless handover, in which the fully synchronized standby becomes the data.
     public Volume completeHandover(Node target, Instant now) {
         Standby used = standby().orElseThrow();
         Ownership next = home.nextEpoch(Optional.of(target), used.id(), true);
@@ -476,52 +545,60 @@ public record Volume(
                 .withTransferEnded("", now);
     }
 
-    /// Undoes a failover: the copy that the previous owner has kept becomes the volume again.
+    /// Returns the volume after undoing a failover: the copy that the previous owner has kept becomes the data
+    /// again.
     public Volume failBackTo(Node target, String transfer, Instant now) {
         return withNewEpoch(home.nextEpoch(Optional.of(target), Ownership.FAILBACK, false), condition.sizeBytes())
                 .withTransferEnded(new Outcome(transfer, now, "", target.id().value()));
     }
 
-    /// Ends an attempt to undo a failover. That leaves no outcome, because no user waits for one.
+    /// Returns the volume without the running attempt to undo a failover. Records no outcome, because no user
+    /// waits for the result.
     ///
-    /// @param next the offer that remains; empty makes the failover final
+    /// @param next the failback option that remains; empty makes the failover final
     public Volume withFailbackEnded(Optional<Standbys.Failback> next) {
         return withTransfers(new Transfers(
                         transfer().filter(transfer -> !transfer.isFailback()), transfers.last(), transfers.standbys()))
                 .withStandbys(standbys().withFailback(next));
     }
 
+    /// Returns a copy with the time after which no task can have written to the volume; empty while a task may
+    /// write.
     public Volume withLastWriteAt(Optional<Instant> next) {
         return withStandbys(standbys().withLastWriteAt(next));
     }
 
+    /// Returns the volume with new ownership, awaiting the owner's confirmation, and with all standby copies
+    /// invalidated.
     private Volume withNewEpoch(Ownership next, long sizeBytes) {
         return withHome(next)
                 .withCondition(new Condition(State.EXPECTED, sizeBytes, ""))
                 .withStandbys(standbys().forNewEpoch(next.node(), false));
     }
 
-    /// The owner's copy has a higher epoch, because the swarm's state was restored from an older backup.
+    /// Returns the volume with the epoch raised to that of the owner's copy, which is higher after the swarm's
+    /// state was restored from an older backup.
     public Volume withEpochAtLeast(long epoch) {
         long latest = Math.max(epoch, home.epoch());
         return withHome(
                 new Ownership(home.node(), home.hostname(), latest, home.arrival(), home.former(), home.isRestored()));
     }
 
-    /// The swarm's state was restored from a backup, and the volume may have changed its node since.
+    /// Returns a copy marked as coming from a backup of the swarm's state, since which the volume may have moved
+    /// to another node.
     public Volume markStateRestored() {
         return withHome(new Ownership(home.node(), home.hostname(), home.epoch(), home.arrival(), home.former(), true));
     }
 
-    /// After [#markStateRestored], a node has the copy of a later epoch. The present owner keeps its own under
-    /// another name.
+    /// Returns the volume owned by a node that has reported a copy of a later epoch, after [#markStateRestored].
+    /// The current owner keeps the old copy under another name.
     public Volume withNewerCopyOn(Node node, long epoch) {
         return withNewEpoch(home.nextEpoch(Optional.of(node), "", false), condition.sizeBytes())
                 .withEpochAtLeast(epoch)
                 .markStateRestored();
     }
 
-    /// A former owner has set its copy aside, or is no longer in the swarm.
+    /// Returns the volume without a previous owner that has set the stale copy aside or left the swarm.
     public Volume withoutPreviousOwner(Id<Node> node) {
         List<PreviousOwner> rest = home.former().stream()
                 .filter(owner -> !owner.node().equals(node))
@@ -533,16 +610,21 @@ public record Volume(
         return new Volume(id, meta, name, labels, next, condition, transfers, backups, addresses);
     }
 
+    /// Returns a copy with `next` as the move or restore in progress.
     public Volume withTransfer(Transfer next) {
         return withTransfers(new Transfers(Optional.of(next), transfers.last(), transfers.standbys()));
     }
 
-    /// @param error empty if the transfer has succeeded
+    /// Returns the volume with the running transfer ended and the outcome recorded.
+    ///
+    /// @param error the error message; empty if the transfer has succeeded
     public Volume withTransferEnded(String error, Instant now) {
         Transfer over = transfer().orElseThrow();
         return withTransferEnded(new Outcome(over.id(), now, error, over.target().value()));
     }
 
+    /// Returns the volume with no running transfer and `outcome` as the last result. An unsuccessful failback
+    /// records no outcome, and makes the failover final.
     public Volume withTransferEnded(Outcome outcome) {
         if (!outcome.isGood() && transfer().filter(Transfer::isFailback).isPresent()) {
             return withFailbackEnded(Optional.empty());
@@ -550,10 +632,12 @@ public record Volume(
         return withTransfers(new Transfers(Optional.empty(), Optional.of(outcome), transfers.standbys()));
     }
 
+    /// Returns the volume with the current standby replica updated or replaced.
     public Volume withStandby(Standby next) {
         return withStandbys(standbys().withCurrent(next));
     }
 
+    /// Returns a copy with another replication state. A state without entries is not stored.
     public Volume withStandbys(Standbys next) {
         Optional<Standbys> stored = next.equals(Standbys.NONE) ? Optional.empty() : Optional.of(next);
         return withTransfers(new Transfers(transfers.current(), transfers.last(), stored));
@@ -563,18 +647,22 @@ public record Volume(
         return new Volume(id, meta, name, labels, home, condition, next, backups, addresses);
     }
 
+    /// Returns a copy with another status of the data on the owner node.
     public Volume withCondition(Condition next) {
         return new Volume(id, meta, name, labels, home, next, transfers, backups, addresses);
     }
 
+    /// Returns a copy with another state of the volume's backups and verifications.
     public Volume withBackups(Backups next) {
         return new Volume(id, meta, name, labels, home, condition, transfers, next, addresses);
     }
 
+    /// Returns a copy with another list of the overlay addresses reserved for the volume's writers.
     public Volume withAddresses(List<SlotAddress> next) {
         return new Volume(id, meta, name, labels, home, condition, transfers, backups, next);
     }
 
+    /// Returns a copy with all labels replaced.
     public Volume withLabels(Map<String, String> next) {
         return new Volume(id, meta, name, next, home, condition, transfers, backups, addresses);
     }

@@ -12,7 +12,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// What the labels of a volume, or of the swarm, say about backups. A text is empty if its label is missing.
+/// The backup, move and standby settings from the labels of a volume or of the swarm. A string is empty if the
+/// label is missing.
 public record VolumeSettings(Settings settings) {
     static final ValueType<Map<String, Integer>> RETENTION = ValueType.text(
                     "a number above 0 for last, hourly, daily, weekly, monthly or yearly",
@@ -21,48 +22,52 @@ public record VolumeSettings(Settings settings) {
             .list()
             .map(VolumeSettings::parseRetention);
 
-    /// Takes only what managers set, because a node chooses its host name and its engine's labels itself.
+    /// The value type for constraints on the nodes that may get a volume's copy. Accepts only attributes that
+    /// managers set, because a node controls its own host name and engine labels.
     static final ValueType<List<String>> NODE_CONSTRAINTS = ValueType.text(
                     "a constraint on node.role, node.id or node.labels",
                     "node.labels.data==true",
                     "node\\.role *[=!]= *(manager|worker)|node\\.(id|labels\\.[\\w.-]+) *[=!]= *[\\w.:/-]+")
             .list();
 
-    /// How a backup becomes consistent.
+    /// The technique that makes a backup of a volume consistent.
     public enum Method {
         PAUSE,
         DUMP,
         SNAPSHOT,
-        /// Not at all: files are read while they change.
+        /// Reads the files while tasks may change the data, with no guarantee of consistency.
         LIVE
     }
 
-    /// When a volume moves by itself.
+    /// The policy for moving a volume to another node automatically.
     public enum Move {
         NEVER,
         DRAIN
     }
 
-    /// Who lets a standby take over.
+    /// Selects whether a user or the leader starts the failover to a volume's standby.
     public enum FailoverMode {
         MANUAL,
         AUTO
     }
 
-    /// How many tasks may write to a volume at once.
+    /// The number of tasks that may write to a volume at once.
     public enum Writers {
         ONE,
         MANY
     }
 
+    /// Parses the settings in a volume's labels.
     public static VolumeSettings of(Map<String, String> labels) {
         return new VolumeSettings(Settings.of(labels, LabelPlace.VOLUME));
     }
 
+    /// Returns the settings from a stored volume's labels.
     public static VolumeSettings of(Volume volume) {
         return of(volume.labels());
     }
 
+    /// Records a label error if the backup method and the dump command contradict each other.
     static void validate(Settings settings) {
         boolean hasDump = settings.find(Label.BACKUP_DUMP).isPresent();
         settings.find(Label.BACKUP_BY)
@@ -73,7 +78,7 @@ public record VolumeSettings(Settings settings) {
                                 .formatted(Label.BACKUP_DUMP)));
     }
 
-    /// The first scheduled time that no good backup has followed; empty without a schedule.
+    /// Returns the first scheduled time that no successful backup has followed; empty without a schedule.
     public static Optional<Instant> backupDueAt(Volume volume) {
         return volume.backups()
                 .lastGood()
@@ -83,6 +88,7 @@ public record VolumeSettings(Settings settings) {
                 .flatMap(since -> of(volume).schedule().flatMap(cron -> cron.next(since)));
     }
 
+    /// Returns whether the labels request a move of the volume when the owner node is drained.
     public boolean movesAtDrain() {
         return settings.value(Label.VOLUME_MOVE) == Move.DRAIN;
     }
@@ -92,44 +98,50 @@ public record VolumeSettings(Settings settings) {
         return settings.find(Label.VOLUME_MOVE).equals(Optional.of(Move.NEVER));
     }
 
-    /// The time from the start of one round of its standby to that of the next; empty without a standby.
+    /// Returns the time between the starts of two replication rounds; empty if no standby is configured.
     public Optional<Duration> standbyInterval() {
         return settings.find(Label.VOLUME_STANDBY);
     }
 
+    /// Returns whether the volume is configured with a standby and fails over without a user's request.
     public boolean hasAutomaticFailover() {
         return standbyInterval().isPresent() && settings.value(Label.VOLUME_FAILOVER) == FailoverMode.AUTO;
     }
 
-    /// The name of the secret with restic's settings.
+    /// Returns the name of the secret with the restic repository's settings; empty if not set.
     public String repository() {
         return stringValue(Label.BACKUP_TO);
     }
 
+    /// Returns the value of a string label; empty if the label is missing or invalid.
     public String stringValue(Setting<String> setting) {
         return settings.find(setting).orElse("");
     }
 
+    /// Returns the cron schedule of backups in the configured time zone, if set.
     public Optional<Cron> schedule() {
         return settings.find(Label.BACKUP_SCHEDULE).map(cron -> cron.withZone(settings.value(Label.BACKUP_TIMEZONE)));
     }
 
+    /// Returns the cron schedule for verifying backups in the configured time zone, if set.
     public Optional<Cron> verification() {
         return settings.find(Label.BACKUP_VERIFY).map(cron -> cron.withZone(settings.value(Label.BACKUP_TIMEZONE)));
     }
 
-    /// Empty for a snapshot on btrfs, and a pause elsewhere. If stored labels contradict each other, the dump wins.
+    /// Returns the configured backup method. Empty means the default: a snapshot on btrfs, and a pause elsewhere.
+    /// If stored labels contradict each other, the dump wins.
     public Optional<Method> method() {
         return isDump()
                 ? Optional.of(Method.DUMP)
                 : settings.find(Label.BACKUP_BY).filter(by -> by != Method.DUMP);
     }
 
+    /// Returns whether backups save the output of a dump command instead of the files.
     public boolean isDump() {
         return settings.find(Label.BACKUP_DUMP).isPresent();
     }
 
-    /// restic's `--keep-KEY N`; empty to keep all snapshots.
+    /// Returns the retention counts for restic's `--keep-KEY N` options; empty to keep all snapshots.
     public Map<String, Integer> keep() {
         return settings.find(Label.BACKUP_KEEP).orElse(Map.of());
     }
@@ -138,7 +150,8 @@ public record VolumeSettings(Settings settings) {
         if (rules.isEmpty()) {
             throw new IllegalArgumentException("write at least one rule, such as daily=7");
         }
-        // `daily` keeps only a day's last snapshot: that of a volume which was just emptied would delete the good one.
+        // `daily` keeps only a day's last snapshot, so without `last` the backup of a volume that was just emptied
+        // would delete the good snapshot.
         Map<String, Integer> counts = new TreeMap<>(Map.of("last", 3));
         for (String rule : rules) {
             String[] parts = rule.split("=", 2);

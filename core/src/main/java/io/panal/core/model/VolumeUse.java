@@ -10,16 +10,17 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// A slot's mount of a named local volume.
+/// The mount of a named local volume by a replica slot of a service.
 ///
-/// Volumes with a driver or its options, such as NFS, are no such volumes. Neither are those whose name depends on
-/// the task or its node.
+/// Volumes with another driver or with driver options, such as NFS, are excluded. So are volumes whose name
+/// depends on the task or the node.
 ///
-/// @param name the volume's name, with its placeholders filled in
+/// @param name the volume's name, with placeholders expanded
 /// @param isOfSlot whether the name contains the slot's number
-/// @param isPinned whether the slot's tasks must run where the volume is. They need not if the service has several
-///     tasks that mount this name, which then get a volume on each node, as in Docker; or if its label says so
-/// @param mayFollow whether it only reads, and so runs where the volume is if another service has pinned that
+/// @param isPinned whether the slot's tasks must run on the volume's node. False if a label says so, or if several
+///     tasks of the service mount this name, and so get a volume on each node, as in Docker
+/// @param mayFollow whether the mount is read-only, so that the task runs on the volume's node if another service
+///     has pinned the volume
 public record VolumeUse(
         String name,
         Map<String, String> labels,
@@ -27,7 +28,8 @@ public record VolumeUse(
         boolean isOfSlot,
         boolean isPinned,
         boolean mayFollow) {
-    /// Placeholders may add so many characters to a name or a label, which managers keep for each slot.
+    /// Limits the characters that placeholders may add to a volume's name or label, because managers keep the
+    /// result for each slot.
     public static final int GROWTH_MAX = 512;
 
     private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_.-]+");
@@ -36,7 +38,9 @@ public record VolumeUse(
         labels = Labels.of(labels, LabelPlace.VOLUME);
     }
 
-    /// @param spec the service's present template, or that of one of its tasks
+    /// Returns the named local volumes that a slot of the service mounts.
+    ///
+    /// @param spec the service's current task template, or the spec of an existing task
     public static List<VolumeUse> of(Service service, TaskSpec spec, int slot) {
         List<ContainerSpec.Mount> mounts = spec.mounts();
         return mounts.isEmpty()
@@ -46,7 +50,8 @@ public record VolumeUse(
                         .toList();
     }
 
-    /// The uses of each slot that the service wants; only one list if all slots have the same.
+    /// Returns the volume mounts of each desired slot of the service; a single list if all slots mount the same
+    /// volumes.
     public static List<List<VolumeUse>> bySlot(Service service) {
         TaskSpec spec = service.spec().taskTemplate();
         List<VolumeUse> first = of(service, spec, 1);
@@ -59,14 +64,15 @@ public record VolumeUse(
                 .toList();
     }
 
-    /// The uses of all slots that the service wants.
+    /// Returns the volume mounts of all desired slots of the service.
     public static Stream<VolumeUse> all(Service service) {
         return bySlot(service).stream().flatMap(List::stream);
     }
 
-    /// Says which volumes a service now mounts at another path. Each sentence continues "service NAME ...".
+    /// Returns a warning for each volume that an update mounts at another path. Each warning continues "service
+    /// NAME ...".
     ///
-    /// @param previous the volumes' names by their paths in the container
+    /// @param previous the volume names by container path, before the update
     public static List<String> movedMountWarnings(Map<String, String> previous, Map<String, String> next) {
         return previous.entrySet().stream()
                 .filter(was -> !was.getValue().isEmpty()
@@ -77,9 +83,10 @@ public record VolumeUse(
                 .toList();
     }
 
-    /// Says which volumes get other driver options in vain. Each sentence continues "service NAME ...".
+    /// Returns a warning for each volume whose changed driver options have no effect on existing copies. Each
+    /// warning continues "service NAME ...".
     ///
-    /// @param previous the options by the volumes' names
+    /// @param previous the driver options by volume name, before the update
     public static List<String> changedOptionsWarnings(
             Map<String, Map<String, String>> previous, Map<String, Map<String, String>> next) {
         return previous.entrySet().stream()
@@ -91,8 +98,8 @@ public record VolumeUse(
                 .toList();
     }
 
-    /// The host's directory in which a volume with `o: bind` keeps a task's data, unless a label lets the task leave
-    /// it.
+    /// Returns the host directory in which a writable volume with `o: bind` keeps a task's data; empty if a label
+    /// disables pinning.
     public static Optional<String> writableBindDirectory(ContainerSpec.Mount mount) {
         boolean isKept = !mount.readOnly()
                 && mount.volumeOptions()
@@ -101,7 +108,7 @@ public record VolumeUse(
         return isKept ? boundPath(driverOptions(mount)) : Optional.empty();
     }
 
-    /// Empty for a mount without any.
+    /// Returns the volume driver options of a mount; empty if there are none.
     public static Map<String, String> driverOptions(ContainerSpec.Mount mount) {
         return mount.volumeOptions()
                 .flatMap(ContainerSpec.Mount.VolumeOptions::driverConfig)
@@ -109,38 +116,42 @@ public record VolumeUse(
                 .orElse(Map.of());
     }
 
-    /// The host's directory that the options of the local driver bind, as with `o: bind`.
+    /// Returns the host directory that the local driver's options bind-mount with `o: bind`; empty for other
+    /// options.
     public static Optional<String> boundPath(Map<String, String> options) {
         String device = options.getOrDefault("device", "");
         boolean isBind = !device.isEmpty() && options.getOrDefault("o", "").matches("(.*,)?r?bind(,.*)?");
         return isBind && device.matches("/[^\\x00]*") ? Optional.of(device) : Optional.empty();
     }
 
-    /// Whether the text is a valid name for a volume.
+    /// Returns whether the string is a valid volume name.
     public static boolean isValidName(String name) {
         return NAME.matcher(name).matches();
     }
 
-    /// Whether the labels of a volume allow it to be pinned.
+    /// Returns whether a volume's labels allow pinning the volume to a node, which is the default.
     public static boolean allowsPinning(Map<String, String> labels) {
         return Settings.of(labels, LabelPlace.VOLUME).value(Label.VOLUME_PIN);
     }
 
-    /// Whether the labels of a volume allow several tasks to write to it at once.
+    /// Returns whether a volume's labels allow several tasks to write at once.
     public static boolean allowsManyWriters(Map<String, String> labels) {
         return Settings.of(labels, LabelPlace.VOLUME).value(Label.VOLUME_WRITERS) == VolumeSettings.Writers.MANY;
     }
 
-    /// Whether several tasks write under this name, each on its own node, without a label that asks for that.
+    /// Returns whether several tasks write to separate per-node volumes of this name, although no label requests
+    /// that.
     public boolean isScattered() {
         return isWritable && !isPinned && allowsPinning(labels) && !allowsManyWriters(labels);
     }
 
-    /// Whether no other task of its service may have the volume while this one runs.
+    /// Returns whether the task is the single writer of a pinned volume, so that no other task of the service may
+    /// mount the volume meanwhile.
     public boolean isExclusive() {
         return isPinned && isWritable && !allowsManyWriters(labels);
     }
 
+    /// Returns whether the mount is a named volume with the `local` driver and no driver options.
     public static boolean isNamedAndLocal(ContainerSpec.Mount mount) {
         return mount.type().equals("volume")
                 && !mount.source().isEmpty()
@@ -151,7 +162,7 @@ public record VolumeUse(
                         .isEmpty();
     }
 
-    /// Empty unless the mount is of a named local volume.
+    /// Resolves a mount's volume name and pinning for a slot; empty unless the mount is a named local volume.
     public static Optional<VolumeUse> of(Service service, ContainerSpec.Mount mount, int slot) {
         if (!isNamedAndLocal(mount)) {
             return Optional.empty();
@@ -176,7 +187,8 @@ public record VolumeUse(
                         isMovable && mount.readOnly()));
     }
 
-    /// A pinned volume outlives its tasks, so placeholders of a task or node stay as they are.
+    /// Expands the service and slot placeholders in a volume's labels. Task and node placeholders stay unexpanded,
+    /// because a pinned volume outlives the tasks.
     private static Map<String, String> expandLabels(Map<String, String> labels, Service service, int slot) {
         if (labels.values().stream().noneMatch(value -> value.contains("{{"))) {
             return labels;

@@ -14,41 +14,47 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// What the leader has to do about certificates.
+/// The leader's pending work on the TLS certificates of routes.
 ///
 /// @param obtain the hosts that need a new certificate now
-/// @param inquire the certificates whose authority should be asked when to renew
-/// @param abandon the certificates without a route, whose order may have left a record in DNS
-/// @param forget records that nothing needs any more
-/// @param askAgain when the plan changes without a change of the state
+/// @param inquire the certificates whose CA should be queried for the renewal time
+/// @param abandon the certificates without a route, whose order may have left a DNS record
+/// @param forget the stored certificates that can be deleted
+/// @param askAgain the time at which the plan changes even if the state does not
 public record CertificatePlan(
         List<Job> obtain, List<Job> inquire, List<Job> abandon, List<Certificate> forget, Optional<Instant> askAgain) {
-    /// The validity of the certificates of the swarm's own authority.
+    /// The lifetime of the certificates that the swarm's private CA issues.
     public static final Duration LOCAL_VALIDITY = Duration.ofDays(90);
 
-    /// They are valid from so long before they are made, for clocks that are behind.
+    /// The time by which the private CA backdates the start of validity, for clients whose clock is behind.
     public static final Duration BACKDATING = Duration.ofHours(1);
 
-    /// No authority asks for so long a wait, so a clock that was ahead has set it.
+    /// The delay beyond which a stored retry time is ignored. No CA requests such a long wait, so the time must
+    /// come from a clock that was ahead.
     private static final Duration PLAUSIBLE_RETRY_DELAY_MAX = Duration.ofDays(8);
 
-    /// A name that does not reach the swarm, or an authority that is down, costs nobody's quota.
+    /// The first retry delay after a failure that does not count against the CA's rate limits, such as a name that
+    /// does not reach the swarm, or a CA that is down.
     private static final Duration BACKOFF_INITIAL = Duration.ofSeconds(5);
 
     private static final Duration BACKOFF_MAX = Duration.ofMinutes(15);
 
-    /// Let's Encrypt allows five failed validations of a name in an hour (2026): at 0, 2, 6, 14 and 30 minutes.
+    /// The first retry delay after a failure that counts against the CA's rate limits. Let's Encrypt allows five
+    /// failed validations of a name per hour (2026), so attempts run at 0, 2, 6, 14 and 30 minutes.
     private static final Duration RATE_LIMITED_BACKOFF_INITIAL = Duration.ofMinutes(2);
 
     private static final Duration RATE_LIMITED_BACKOFF_MAX = Duration.ofHours(6);
     private static final int REASON_CHARACTERS_MAX = 400;
 
-    /// @param present the certificate as it is stored, or [Certificate#forHost]
+    /// A host's stored certificate state, with the source that should supply the certificate.
+    ///
+    /// @param present the stored record, or [Certificate#forHost] if there is none
     public record Job(Certificate present, CertificateSource source) {
-        /// The record after a failed attempt. Each failure in a row doubles the wait.
+        /// Returns the certificate record after a failed attempt, with the retry time set by exponential
+        /// backoff.
         ///
-        /// @param isCounted whether the authority has refused
-        /// @param earliest the time that the authority names for the next attempt
+        /// @param isCounted whether the CA has rejected the attempt, which counts against the rate limits
+        /// @param earliest the earliest retry time that the CA has named
         public Certificate recordFailure(String reason, boolean isCounted, Instant now, Optional<Instant> earliest) {
             Optional<Certificate.Failure> previous = present.failure()
                     .filter(failure -> failure.source().equals(source.key()) && (failure.isCounted() || !isCounted));
@@ -63,12 +69,13 @@ public record CertificatePlan(
                     earliest.filter(retryAt::isBefore).orElse(retryAt)));
         }
 
-        /// The certificate that this source has given.
+        /// Returns the stored certificate, if obtained from this job's source.
         public Optional<Certificate.Issued> certificateFromSource() {
             return present.issued().filter(issued -> issued.source().equals(source.key()));
         }
 
-        /// Whether the swarm has made it while the leader's clock was ahead.
+        /// Returns whether a certificate of the private CA is not valid yet, because the leader's clock was
+        /// ahead at issuance.
         private boolean isNotYetValid(Instant now) {
             return source instanceof CertificateSource.PrivateCa
                     && certificateFromSource().filter(issued -> issued.end()
@@ -78,6 +85,8 @@ public record CertificatePlan(
                             .isPresent();
         }
 
+        /// Returns when to obtain the next certificate, taking the retry backoff into account; empty if no
+        /// renewal is planned.
         private Optional<Instant> obtainAt(Instant now) {
             Optional<Instant> due = certificateFromSource().isEmpty()
                             || isNotYetValid(now)
@@ -94,6 +103,7 @@ public record CertificatePlan(
         }
     }
 
+    /// Computes the certificate work that is due at `now`, from the routes and certificates in the cluster state.
     public static CertificatePlan of(View view, Instant now) {
         NavigableMap<String, CertificateSource> hosts = Routes.hosts(view);
         List<Job> obtain = new ArrayList<>();
@@ -128,13 +138,18 @@ public record CertificatePlan(
                 obtain, inquire, abandon, forget, times.stream().min(Comparator.naturalOrder()));
     }
 
-    /// @param later receives the time if it is still to come
+    /// Returns whether the time `at` is set and has been reached.
+    ///
+    /// @param later a list that collects the time if still in the future
     private static boolean isDue(Optional<Instant> at, Instant now, List<Instant> later) {
         at.filter(now::isBefore).ifPresent(later::add);
         return at.isPresent() && !now.isBefore(at.get());
     }
 
-    /// A stack that is removed and deployed again must cost no new order, and must not skip a wait.
+    /// Returns until when to keep a certificate that has no route: the later of an ACME certificate's expiry and a
+    /// rate-limited retry time.
+    ///
+    /// A stack that is removed and deployed again must cause no new order, and must not skip a backoff.
     private static Instant keptUntil(Certificate unused) {
         Stream<Instant> end =
                 unused
@@ -147,7 +162,7 @@ public record CertificatePlan(
         return Stream.concat(end, wait).max(Comparator.naturalOrder()).orElse(Instant.EPOCH);
     }
 
-    /// When to renew if the authority does not say: after two thirds of the validity.
+    /// Returns the renewal time if the CA suggests none: after two thirds of the validity period.
     public static Instant defaultRenewalTime(Instant begin, Instant end) {
         return end.minus(Duration.between(begin, end).dividedBy(3));
     }

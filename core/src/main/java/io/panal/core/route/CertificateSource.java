@@ -6,20 +6,23 @@ import io.panal.core.model.Route;
 import io.panal.core.model.Secret;
 import io.panal.core.store.View;
 
-/// Where the certificate of a host name comes from.
+/// The origin of a host name's TLS certificate: the user, the swarm's private CA, or an ACME CA.
 public sealed interface CertificateSource {
-    /// The user's own certificate.
+    /// A certificate that the user supplies in a secret.
     record UserSupplied(Secret secret) implements CertificateSource {}
 
-    /// The swarm's authority for private names.
+    /// The swarm's own CA, which issues certificates for private host names.
     record PrivateCa() implements CertificateSource {}
 
+    /// An ACME CA such as Let's Encrypt, identified by the directory URL.
     record Acme(String directory) implements CertificateSource {}
 
-    /// @param reason says what to do
+    /// Indicates that no certificate can be obtained for the host.
+    ///
+    /// @param reason the cause and remedy, for the user
     record None(String reason) implements CertificateSource {}
 
-    /// The source as a `Certificate` stores it.
+    /// Returns the string that identifies this source in a stored `Certificate`; empty for [None].
     default String key() {
         return switch (this) {
             case UserSupplied(Secret secret) -> "secret " + secret.id();
@@ -29,6 +32,8 @@ public sealed interface CertificateSource {
         };
     }
 
+    /// Chooses the CA for a host without a user-supplied certificate, or returns [None] with the reason why no CA
+    /// can issue.
     static CertificateSource of(String host, HttpsSettings settings) {
         if (Route.isPrivate(host)) {
             return new PrivateCa();
@@ -47,6 +52,7 @@ public sealed interface CertificateSource {
                 : new None("accept the CA's terms first: panal route settings --accept-terms");
     }
 
+    /// Returns the named secret as a certificate source, or [None] if the secret does not exist.
     static CertificateSource ofSecret(String name, View view) {
         return view.secretNamed(name)
                 .<CertificateSource>map(UserSupplied::new)

@@ -11,14 +11,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Names the nodes that a change of guards does not reach.
+/// Warns when a change of a route's guards (access restrictions) cannot reach every node's proxy.
 public final class GuardChanges {
-    /// Begins the warning. The Engine API gives warnings no kind.
+    /// The prefix that identifies the warning about unreached nodes, because the Engine API's warnings have no
+    /// type.
     public static final String WARNING = "the new guards do not reach ";
 
     private GuardChanges() {}
 
-    /// @param view the state before the change
+    /// Returns a warning that names the nodes which would keep the old access restrictions; empty if `next`
+    /// changes no guard or all nodes get the change.
+    ///
+    /// @param view the cluster state before the change
     public static Optional<String> warning(ServiceSpec next, View view) {
         Optional<ServiceSpec> previous = view.serviceNamed(next.name()).map(Service::spec);
         if (guards(next, view).equals(previous.map(spec -> guards(spec, view)).orElse(Guards.NONE))) {
@@ -35,7 +39,9 @@ public final class GuardChanges {
                         + " now: a node that still runs keeps the previous ones, so repair it or keep clients from it");
     }
 
-    /// @param middlewares the middlewares that the service defines, which may guard other services
+    /// The access restrictions that a service spec defines, for comparison across an update.
+    ///
+    /// @param middlewares the Traefik middlewares that the service defines, which may protect other services
     private record Guards(List<Route> routes, Map<String, TraefikMiddleware> middlewares) {
         static final Guards NONE = new Guards(List.of(), Map.of());
     }
@@ -48,6 +54,7 @@ public final class GuardChanges {
                 view.httpsSettings().readsTraefikLabels() ? TraefikMiddleware.allOf(spec.labels()) : Map.of());
     }
 
+    /// Returns whether a node may keep serving stale routes, being unreachable or having a faulty proxy.
     private static boolean missesChanges(Node node) {
         return node.status().state() == Node.State.READY
                 ? node.conditions().stream()

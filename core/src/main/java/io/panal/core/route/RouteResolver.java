@@ -19,15 +19,15 @@ import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
-/// Completes a service's [RouteClaim] with what it names elsewhere: middlewares, an auth service, passwords.
+/// Resolves the references in a service's [RouteClaim]: middlewares, an auth service and passwords.
 ///
-/// It needs no state of Panal, so a client can ask what the services of any swarm would get.
+/// The resolver needs no Panal state, so a client can predict the routes for the services of any swarm.
 ///
-/// @param services the services that have a name of a [RouteLink]
-/// @param reaches whether the labels of the first service may mean the second as their auth service
-/// @param unconfined as `services`, but all those that no deployer has written
+/// @param services a lookup of the services that have a name of a [RouteLink] kind
+/// @param reaches whether the first service's labels may refer to the second service as the auth service
+/// @param unconfined a lookup like `services`, over all services that no deployer (non-admin user) has written
 /// @param isConfined whether a deployer has written the service to resolve
-/// @param hasOlderNodes whether a node is older than [Route#EXTENDED_RELEASE]
+/// @param hasOlderNodes whether any node runs a release older than [Route#EXTENDED_RELEASE]
 public record RouteResolver(
         HttpsSettings settings,
         TraefikFiles files,
@@ -37,13 +37,15 @@ public record RouteResolver(
         boolean isConfined,
         BooleanSupplier hasOlderNodes) {
     private static final String STACK = "com.docker.stack.namespace";
-    /// No service can have such a name.
+    /// Marks the name of an auth service that was not found. No real service name can start with this prefix.
     private static final String UNRESOLVED_PREFIX = "?";
 
+    /// Creates a resolver over a list of service specs, without Traefik's configuration files.
     public static RouteResolver forServices(List<ServiceSpec> all, HttpsSettings settings) {
         return forServices(all, settings, TraefikFiles.NONE);
     }
 
+    /// Creates a resolver over a list of service specs, in which every service may refer to every other.
     public static RouteResolver forServices(List<ServiceSpec> all, HttpsSettings settings, TraefikFiles files) {
         Map<List<?>, List<ServiceSpec>> index = new LinkedHashMap<>();
         for (RouteLink link : RouteLink.values()) {
@@ -57,12 +59,15 @@ public record RouteResolver(
         return new RouteResolver(settings, files, linked, (_, _) -> true, linked, false, () -> false);
     }
 
+    /// Returns a resolver that sees only the services written solely by administrators.
     RouteResolver ofAdministrators() {
         return new RouteResolver(settings, files, unconfined, reaches, unconfined, false, hasOlderNodes);
     }
 
-    /// Routes whose auth service is missing stay, and refuse everybody. So that scaling ends no route, those
-    /// that should be sticky stay too. Any other problem leaves no routes.
+    /// Returns a service's routes with all references resolved.
+    ///
+    /// Routes whose auth service is missing stay, and reject every client. Routes that request sticky sessions
+    /// also stay, so that scaling never removes a route. Any other problem leaves no routes.
     ///
     /// @param users the lines of the secret in [Label#HTTPS_USERS]
     public RouteClaim resolve(ServiceSpec spec, List<String> users) {
@@ -117,7 +122,10 @@ public record RouteResolver(
                         rule instanceof RouteRule.ForwardAuth auth ? Stream.of(auth.service()) : Stream.empty());
     }
 
-    /// @param referrer the service whose labels have the rule; without one, only a full name counts
+    /// Returns a forward-auth rule with the auth service's full name, or with a name marked as unresolved. Other
+    /// rules are returned unchanged.
+    ///
+    /// @param referrer the service whose labels have the rule; if empty, only a full name matches
     RouteRule resolveAuthRule(RouteRule rule, Optional<ServiceSpec> referrer) {
         if (!(rule instanceof RouteRule.ForwardAuth auth)) {
             return rule;
@@ -131,8 +139,8 @@ public record RouteResolver(
         return auth.withService(found.orElse(UNRESOLVED_PREFIX + auth.service()));
     }
 
-    /// The full name of the service that another one calls so: in its stack, in the swarm, or else in its
-    /// networks.
+    /// Resolves an auth service's name to a full service name: first in the referring service's stack, then in the
+    /// swarm, then as a unique alias in a shared network.
     public Optional<String> resolveAuthService(String name, ServiceSpec referrer) {
         List<ServiceSpec> candidates = services.apply(RouteLink.IS_CALLED, name).stream()
                 .filter(other -> reaches.test(referrer, other))

@@ -19,13 +19,13 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 
-/// A route as users see it; the answer to `GET /panal/routes` is a list of these.
+/// The status of a route and the route's certificate, as listed by `GET /panal/routes`.
 ///
-/// @param name host and path; empty for a service whose labels are not understood
-/// @param ready the tasks that get requests
+/// @param name the host and path; empty for a service whose labels are invalid or unsupported
+/// @param ready the number of tasks that get requests
 /// @param issuer the issuer of the certificate that nodes serve; empty if there is none
-/// @param isUserSupplied whether the user must renew it
-/// @param problem why there is no route, no certificate, or no new one; empty if all is well
+/// @param isUserSupplied whether the user must renew the certificate
+/// @param problem the reason why there is no route, no certificate, or no renewal; empty if there is no problem
 public record RouteStatus(
         String name,
         String service,
@@ -37,10 +37,12 @@ public record RouteStatus(
         String problem,
         boolean asleep) {
 
-    /// No authority sends reminders any more.
+    /// The remaining lifetime below which a user-supplied certificate is reported, because CAs no longer send
+    /// expiry reminders.
     private static final Duration EXPIRY_WARNING_PERIOD = Duration.ofDays(14);
 
-    /// Why the route has no certificate, or needs another one. One that is on its way is no trouble.
+    /// Returns the route's problem, or a message about an expired or expiring certificate. A certificate that is
+    /// still being obtained is no problem.
     public Optional<String> findProblem(Instant now) {
         if (!problem.isEmpty()) {
             return Optional.of(problem);
@@ -52,7 +54,7 @@ public record RouteStatus(
                 .map(_ -> "your certificate expires soon: create a new secret, and name it in the service's label");
     }
 
-    /// The statuses of all routes, in the order of their names.
+    /// Returns the statuses of all routes in the swarm, sorted by name.
     public static List<RouteStatus> all(View view) {
         NavigableMap<String, CertificateSource> hosts = Routes.hosts(view);
         List<RouteStatus> all = new ArrayList<>();
@@ -86,6 +88,7 @@ public record RouteStatus(
         return new RouteStatus(name, service, port, ready, issuer, end, isUserSupplied, reason, asleep);
     }
 
+    /// Returns why the route responds with 503, if the auth service is missing or has no ready task.
     private static Optional<String> authServiceProblem(Route route, RouteClaim claim, View view) {
         return RouteResolver.authServices(List.of(route))
                 .filter(name -> view.serviceNamed(name)

@@ -16,14 +16,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// What proxies must know while the tasks behind a route are replaced.
+/// Derives the information that proxies need while the tasks behind a route are being replaced.
 public final class RoutedTasks {
     private static final Set<TaskState> UNPLANNED_END_STATES = EnumSet.of(TaskState.COMPLETE, TaskState.FAILED, TaskState.REJECTED);
 
     private RoutedTasks() {}
 
-    /// Whether a service without a ready task should get one soon: an update, a rollback or a drain has stopped the
-    /// last one. After a crash nobody knows. A service that may sleep gets one on demand.
+    /// Returns whether a service without a ready task is expected to have a task soon, because an update, a
+    /// rollback or a drain has stopped the last task.
+    ///
+    /// After a crash, no task can be expected. A service that scales to zero gets a task on demand.
     public static boolean isReplacing(Service service, View view) {
         boolean wantsTasks = switch (service.spec().mode()) {
             case ServiceSpec.Mode.Replicated replicated -> replicated.count() > 0;
@@ -47,10 +49,10 @@ public final class RoutedTasks {
                                 .isPresent());
     }
 
-    /// If an update changes a route's port together with the container, the tasks from before it still listen on the
-    /// former port.
+    /// Returns the previous routes for an old task whose target port an update has changed together with the
+    /// container. Such a task still listens on the previous port.
     ///
-    /// @return those routes as they were; empty for any other task
+    /// @return the affected routes without rules; empty for any other task
     public static List<Route> previousRoutes(Service service, Task task, View view) {
         if (task.origin().revision().equals(service.revision())
                 || container(task.origin().revision(), view).equals(container(service.revision(), view))) {

@@ -32,13 +32,16 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The routes of services.
+/// Queries the cluster state for the HTTPS routes of services, with the related secrets, auth services and
+/// certificate sources.
 public final class Routes {
     private Routes() {}
 
-    /// The names that a service has reserved. Their rules are incomplete, so no node may get them: see [#resolve].
+    /// Returns the hosts and paths that a service has reserved. The rules of these routes are unresolved, so the
+    /// routes must not be sent to nodes: see [#resolve].
     ///
-    /// Empty if the labels ask for none, are not understood, or are Traefik's and the swarm does not read those.
+    /// The list is empty if neither the labels nor Traefik's files request a route, if the request is unsupported,
+    /// or if the routes are Traefik's and the swarm has disabled Traefik labels.
     public static List<Route> of(ServiceSpec spec, View view) {
         RouteClaim claim = spec.routeClaim();
         return claim.routes().isEmpty() && !isTargetOfFiles(spec, view)
@@ -48,7 +51,7 @@ public final class Routes {
                         .routes();
     }
 
-    /// The routes that nodes serve for a service, or why they serve none.
+    /// Returns the fully resolved routes that nodes serve for a service, or the reason why there are none.
     public static RouteClaim resolve(ServiceSpec spec, View view) {
         RouteClaim claim = resolver(spec, view).resolve(spec, users(spec, view));
         if (!claim.isOfTraefik()) {
@@ -67,8 +70,9 @@ public final class Routes {
                 .orElse(claim);
     }
 
-    /// Finds a route that another service has too. An older release reserved no names for labels that it did not
-    /// understand, so it may have accepted both services.
+    /// Returns an error message if another service has reserved any of the claim's routes.
+    ///
+    /// Older releases reserved no routes for unsupported labels, and so may have accepted both services.
     private static Optional<String> findRouteConflict(ServiceSpec spec, RouteClaim claim, View view) {
         Set<String> keys = claim.routes().stream()
                 .flatMap(route -> route.keys().stream())
@@ -85,7 +89,8 @@ public final class Routes {
                 .findFirst();
     }
 
-    /// Returns the services that ask for routes in their labels, or get some from Traefik's files.
+    /// Returns the services that request routes through labels, or are the target of a router in Traefik's
+    /// configuration files.
     public static List<Service> claimants(View view) {
         Map<Id<Service>, Service> services = new LinkedHashMap<>();
         Stream.concat(view.servicesClaimingRoutes().stream(), targetsOfFiles(view))
@@ -98,29 +103,32 @@ public final class Routes {
         return Stream.concat(view.servicesClaimingHost(host).stream(), targetsOfFiles(view));
     }
 
-    /// Returns whether any service asks for routes, or gets some from Traefik's files.
+    /// Returns whether any service requests routes through labels, or is the target of a router in Traefik's
+    /// configuration files.
     public static boolean hasClaimants(View view) {
         return !view.servicesClaimingRoutes().isEmpty()
                 || targetsOfFiles(view).findAny().isPresent();
     }
 
-    /// Returns the services to which the routers in Traefik's files lead.
+    /// Returns the services to which the routers in the imported Traefik configuration files forward requests.
     public static Stream<Service> targetsOfFiles(View view) {
         return activeTraefikFiles(view).targets().values().stream()
                 .distinct()
                 .flatMap(name -> view.serviceNamed(name).stream());
     }
 
-    /// Returns whether a router in Traefik's files leads to a service.
+    /// Returns whether a router in the imported Traefik configuration files forwards requests to the service.
     public static boolean isTargetOfFiles(ServiceSpec spec, View view) {
         return activeTraefikFiles(view).targets().containsValue(spec.name());
     }
 
+    /// Returns whether a deployer (a non-admin user) has written the stored service with this spec's name.
     private static boolean isConfined(ServiceSpec spec, View view) {
         return view.serviceNamed(spec.name()).filter(Service::isConfined).isPresent();
     }
 
-    /// Empty if the settings name a secret that is missing, is a deployer's, or has something else.
+    /// Returns the imported Traefik configuration, or [TraefikFiles#NONE] if none is set. Returns empty if the
+    /// configured secret is missing, malformed, or created by a non-admin user.
     public static Optional<TraefikFiles> traefikFiles(HttpsSettings settings, View view) {
         return settings.traefikSecret().isEmpty()
                 ? Optional.of(TraefikFiles.NONE)
@@ -137,7 +145,8 @@ public final class Routes {
                 : TraefikFiles.NONE;
     }
 
-    /// Middlewares and aliases reach neither into a deployer's stack nor out of it.
+    /// Creates the route resolver for a service. Middlewares and aliases do not resolve into or out of the stack
+    /// of a deployer (a non-admin user).
     private static RouteResolver resolver(ServiceSpec referrer, View view) {
         boolean isConfined = isConfined(referrer, view);
         Predicate<Service> isInScope = other -> Objects.equals(
@@ -164,7 +173,7 @@ public final class Routes {
                 () -> view.hasNodeOlderThan(Route.EXTENDED_RELEASE));
     }
 
-    /// The lines of the secret in [Label#HTTPS_USERS], without comments.
+    /// Returns the htpasswd lines of the secret in [Label#HTTPS_USERS], without comments or blank lines.
     public static List<String> users(ServiceSpec spec, View view) {
         return secret(Label.HTTPS_USERS, spec, view).stream()
                 .flatMap(secret ->
@@ -174,12 +183,13 @@ public final class Routes {
                 .toList();
     }
 
-    /// The secret that one of `Settings.SERVICE_SECRETS` names.
+    /// Returns the secret that a label from `Settings.SERVICE_SECRETS` names; empty if the label or the secret is
+    /// missing.
     public static Optional<Secret> secret(Setting<String> label, ServiceSpec spec, View view) {
         return spec.settings().find(label).flatMap(name -> view.secretOfLabel(name, spec.labels()));
     }
 
-    /// The ports at which proxies ask a service about the requests of others, in their order.
+    /// Returns the sorted ports on which proxies call this service for forward authentication.
     public static List<Integer> authPorts(ServiceSpec spec, View view) {
         Stream<ServiceSpec> askers = hasClaimants(view) ? authReferrers(spec, view) : Stream.empty();
         Stream<Integer> ofLabels = askers.flatMap(asker ->
@@ -196,6 +206,7 @@ public final class Routes {
                 .toList();
     }
 
+    /// Returns the services whose labels use this service's name or an alias as a forward-auth target.
     private static Stream<ServiceSpec> authReferrers(ServiceSpec spec, View view) {
         return RouteLink.IS_CALLED
                 .namesOf(spec)
@@ -203,7 +214,7 @@ public final class Routes {
                 .map(Service::spec);
     }
 
-    /// The services whose [#authPorts] may change with this one.
+    /// Returns the services whose [#authPorts] may change when the service with this spec changes.
     public static Stream<Service> affectedAuthServices(ServiceSpec spec, View view) {
         return Stream.concat(
                         RouteLink.ASKS.namesOf(spec),
@@ -214,14 +225,15 @@ public final class Routes {
                 .flatMap(name -> view.servicesLinked(RouteLink.IS_CALLED, name).stream());
     }
 
-    /// The services that the middlewares in Traefik's files ask.
+    /// Returns the services that the forward-auth middlewares in Traefik's configuration files call.
     public static Stream<Service> authServicesOfFiles(View view) {
         return activeTraefikFiles(view).middlewares().values().stream()
                 .flatMap(middleware -> middleware.authService().stream())
                 .flatMap(auth -> view.serviceNamed(auth.service()).stream());
     }
 
-    /// Whether the routes of other hosts may change with this service.
+    /// Returns whether a change of this service may change the routes of other hosts, because the service defines
+    /// middlewares, may match any host, or is an auth service.
     public static boolean affectsOtherRoutes(ServiceSpec spec, View view) {
         return RouteLink.DEFINES.namesOf(spec).findAny().isPresent()
                 || RouteLink.COVERS.namesOf(spec).anyMatch(RouteLink.ANY_HOST::equals)
@@ -229,7 +241,7 @@ public final class Routes {
                 || authReferrers(spec, view).findAny().isPresent();
     }
 
-    /// The host names of all routes, each with the source of its certificate.
+    /// Returns the host names of all served routes, each with the source of the certificate.
     public static NavigableMap<String, CertificateSource> hosts(View view) {
         NavigableMap<String, CertificateSource> hosts = new TreeMap<>();
         HttpsSettings settings = view.httpsSettings();
@@ -247,10 +259,12 @@ public final class Routes {
         return hosts;
     }
 
-    /// The names that Traefik's labels protect in a way that Panal does not understand, and whose requests would
-    /// otherwise reach another service: that may be the same application without the password.
+    /// Returns the hosts and paths that proxies must block, because Traefik protects these in a way that Panal
+    /// does not support.
     ///
-    /// @return their ports mean nothing
+    /// The requests would otherwise reach another service, which may be the same application without the password.
+    ///
+    /// @return routes whose ports are meaningless
     public static List<Route> blockedRoutes(View view) {
         List<Route> open = new ArrayList<>();
         List<Route> claimed = new ArrayList<>();
@@ -277,8 +291,8 @@ public final class Routes {
                 .toList();
     }
 
-    /// The name of the secret with the service's own certificate: that of its stack, as in a compose file, or else
-    /// the name as it is written.
+    /// Returns the name of the secret with the service's user-supplied certificate. The name is resolved within
+    /// the stack, as in a compose file, or else taken literally.
     public static Optional<String> certificateSecretName(ServiceSpec spec, View view) {
         return spec.settings()
                 .find(Label.HTTPS_CERTIFICATE)

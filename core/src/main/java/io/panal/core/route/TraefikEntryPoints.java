@@ -17,16 +17,19 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Who could reach a router of Traefik, and what its entry points asked of them.
+/// Determines whether Traefik exposes a router publicly, and which middlewares and TLS options the router's entry
+/// points impose on clients.
 record TraefikEntryPoints(HttpsSettings settings, TraefikFiles files) {
     private static final String DEFAULT_TLS = "default";
-    /// They tune the handshake, and do not ask who the client is.
+    /// Matches the Traefik TLS options that only tune the handshake, and do not authenticate the client.
     private static final Pattern TLS_TUNING = Pattern.compile(
             "(min|max)version|(preferserver)?ciphersuites|curvepreferences|snistrict|alpnprotocols|disablesessiontickets");
 
-    /// What counts of a service's claim in this swarm.
+    /// Returns the routes that a service may claim in this swarm, from labels and from Traefik's files. Traefik
+    /// routes are rejected if Traefik may have ignored the service or kept the service private.
     ///
-    /// @param isConfined whether a deployer has written the service
+    /// @param isConfined whether a deployer (a non-admin user) has written the service, which forbids catch-all
+    ///     hosts and routers from files
     RouteClaim effectiveClaim(ServiceSpec spec, boolean isConfined) {
         RouteClaim ofLabels = spec.routeClaim();
         List<Router> ofFiles = files.routersOf(spec.name());
@@ -48,7 +51,8 @@ record TraefikEntryPoints(HttpsSettings settings, TraefikFiles files) {
         return claim.routers().stream().anyMatch(this::isPrivate) ? omitPrivateRouters(claim, serving) : claim;
     }
 
-    /// Returns a claim that reserves only the names of the serving routers, with a warning for the private ones.
+    /// Returns a claim that reserves only the routes of the `serving` routers, with a warning for each router that
+    /// is omitted because of a private entry point.
     private RouteClaim omitPrivateRouters(RouteClaim claim, List<Router> serving) {
         List<String> warnings = new ArrayList<>(claim.warnings());
         claim.routers().stream()
@@ -64,8 +68,10 @@ record TraefikEntryPoints(HttpsSettings settings, TraefikFiles files) {
         return !router.entryPoints().isEmpty() && router.entryPoints().stream().noneMatch(this::isPublic);
     }
 
-    /// Panal redirects port 80 itself, so a router there does not count beside another one for its hosts.
-    /// A private router does not count beside a public one with TLS.
+    /// Returns the Traefik routers of a claim that become routes.
+    ///
+    /// Omits plain-HTTP routers whose hosts all have another router too, because Panal already redirects port 80.
+    /// Also omits routers on private entry points if the claim has a public router with TLS.
     List<Router> effectiveRouters(RouteClaim claim) {
         boolean hasPublicTls = claim.routers().stream()
                 .anyMatch(router -> !router.entryPoints().isEmpty()
@@ -85,7 +91,8 @@ record TraefikEntryPoints(HttpsSettings settings, TraefikFiles files) {
                 .toList();
     }
 
-    /// Returns whether Traefik may have given a router requests by plain HTTP.
+    /// Returns whether a router may have received plain HTTP requests under Traefik, judging by the router's entry
+    /// points and TLS setting.
     boolean acceptsPlainHttp(Router router) {
         boolean isAtPort80 = files.hasEntryPoints()
                 ? publicEntryPoints(router).anyMatch(entry -> entry.port() != 443)
@@ -94,7 +101,8 @@ record TraefikEntryPoints(HttpsSettings settings, TraefikFiles files) {
         return isAtPort80 && !router.hasTls();
     }
 
-    /// Those of all its public entry points, because Panal has one for all.
+    /// Returns the middlewares of all public entry points of a router, merged because Panal has a single entry
+    /// point.
     List<String> middlewares(Router router) {
         return publicEntryPoints(router)
                 .flatMap(entry -> entry.middlewares().stream())
@@ -102,7 +110,8 @@ record TraefikEntryPoints(HttpsSettings settings, TraefikFiles files) {
                 .toList();
     }
 
-    /// Whether the other router could get requests that Panal gives to this one.
+    /// Returns whether Traefik could give `other` the requests that Panal gives to `router`, based on the entry
+    /// points.
     boolean competes(Router router, Router other) {
         if (isPlainHttp(other) && !isPlainHttp(router)) {
             return false;
@@ -113,7 +122,9 @@ record TraefikEntryPoints(HttpsSettings settings, TraefikFiles files) {
                 || entryPointNames(other).stream().filter(this::isPublic).anyMatch(names::contains);
     }
 
-    /// @return warnings
+    /// Validates that a router's TLS options require no client certificate.
+    ///
+    /// @return warnings about options that have no effect
     /// @throws IllegalArgumentException if Traefik may have asked clients for a certificate
     List<String> checkTls(Router router) {
         List<String> warnings = new ArrayList<>();
@@ -143,6 +154,8 @@ record TraefikEntryPoints(HttpsSettings settings, TraefikFiles files) {
         return warnings;
     }
 
+    /// Returns why Panal must not serve a router: an entry point may be private, or no entry point serves
+    /// requests.
     private Optional<String> exposureError(Router router) {
         if (publicEntryPoints(router).anyMatch(entry -> entry.port() != 80)) {
             return Optional.empty();

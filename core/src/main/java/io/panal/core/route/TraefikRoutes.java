@@ -24,21 +24,25 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// Gives the routers of one service their rules. Methods throw `IllegalArgumentException` with the reason for
-/// which the service gets no route.
+/// Translates the Traefik routers and middlewares of a service into routes with rules. Methods throw
+/// `IllegalArgumentException` with the reason why the service gets no route.
 final class TraefikRoutes {
-    /// Also ends a chain that contains itself.
+    /// Limits the middlewares of a router, which also stops the expansion of a cyclic chain.
     private static final int MIDDLEWARES_MAX = 50;
-    /// Many stacks expect a middleware with one of these names from Traefik's own service, which Panal replaces.
+    /// The middleware names that default to compression if no service defines the middleware.
+    ///
+    /// Many stacks expect such a middleware from Traefik's own service, which Panal replaces.
     private static final List<String> COMPRESSION_NAMES =
             List.of("gzip", "compress", "compression", "gzip-compression");
 
-    /// @param owner the service whose labels define it; empty if it is of [TraefikFiles]
-    /// @param scope resolves what the middleware names
+    /// A Traefik middleware together with the place of definition.
+    ///
+    /// @param owner the service whose labels define the middleware; empty if defined in [TraefikFiles]
+    /// @param scope the resolver for the names that the middleware refers to
     private record Definition(
             String name, TraefikMiddleware middleware, Optional<ServiceSpec> owner, RouteResolver scope) {}
 
-    /// One route of a router.
+    /// Pairs a route with the Traefik router whose rule produced the route.
     private record RouterRoute(Router router, Route route) {}
 
     private final RouteResolver resolver;
@@ -64,6 +68,8 @@ final class TraefikRoutes {
                 .toList();
     }
 
+    /// Returns whether a Traefik router has a route for any host, and all parts of the router's rule could be
+    /// translated to routes.
     private static boolean isHostless(Router router) {
         return router.vagueHosts().isEmpty() && router.routes().stream().anyMatch(Route::matchesAnyHost);
     }
@@ -113,7 +119,12 @@ final class TraefikRoutes {
         return new RouteClaim(List.copyOf(routes.values()), true, "", claim.routers(), List.copyOf(warnings));
     }
 
-    /// Checks one route of a router against the other routers, and returns it with all its rules.
+    /// Validates one route of a Traefik router against the other routers, and returns the route with the rules for
+    /// middlewares, excluded paths and plain HTTP.
+    ///
+    /// @param hadPlainHttp whether the router accepts plain HTTP in Traefik
+    /// @throws IllegalArgumentException if another router takes precedence, or the route would lose access
+    ///     restrictions
     private Route addRules(Route baseRoute, Router router, List<Definition> middlewares, boolean hadPlainHttp) {
         requireNotShadowed(baseRoute, router);
         requireNoGuardElsewhere(baseRoute, router);
@@ -133,6 +144,10 @@ final class TraefikRoutes {
         return route;
     }
 
+    /// Adds the TLS warnings that apply to a route: unverified task certificates, no trusted certificate without a
+    /// host, or a new redirect to HTTPS.
+    ///
+    /// @param hadPlainHttp whether the router accepts plain HTTP in Traefik
     private void warnOfTls(Route route, boolean hadPlainHttp) {
         if (route.rules().contains(new RouteRule.BackendTls())) {
             warnings.add("Panal connects to the tasks by TLS, and does not verify their certificates");
@@ -154,7 +169,11 @@ final class TraefikRoutes {
         }
     }
 
-    /// Returns the rule that leaves paths to the routers without a host that come first in Traefik.
+    /// Returns a rule that excludes from a host's route the longer paths that Traefik may match first with a
+    /// router without a host.
+    ///
+    /// @return the rule; empty if there are no such paths, the route has no host, or some nodes run an older
+    ///     version
     private Optional<RouteRule> excludeHostlessPaths(Route route, Router router) {
         if (route.matchesAnyHost()) {
             return Optional.empty();
@@ -172,6 +191,8 @@ final class TraefikRoutes {
                 : Optional.of(new RouteRule.Exclude(List.of(), paths));
     }
 
+    /// Returns whether Traefik may try `other` before `router`: both compete on an entry point, and `other` has at
+    /// least the same priority.
     private boolean mayPrecede(Router other, Router router) {
         return other.priority() >= router.priority() && entryPoints.competes(router, other);
     }
@@ -200,7 +221,8 @@ final class TraefikRoutes {
         }
     }
 
-    /// Returns whether a router may take requests of a route that the proxy cannot keep from that route.
+    /// Returns whether the Traefik router `other` may match requests of a route that Panal's proxy cannot exclude
+    /// from the route.
     private boolean mayOverlap(Router other, Route route) {
         boolean needsNewNodes = other.routes().stream()
                 .anyMatch(rival -> rival.matchesAnyHost()
@@ -210,7 +232,8 @@ final class TraefikRoutes {
                 || (needsNewNodes && resolver.hasOlderNodes().getAsBoolean());
     }
 
-    /// In Panal the longest path wins, and in Traefik the highest priority. They must agree.
+    /// Rejects a route whose requests Traefik would give to another router. In Panal the longest path wins, and in
+    /// Traefik the highest priority, so both must agree.
     private void requireNotShadowed(Route route, Router router) {
         String key = route.keys().getFirst();
         // A rule that Panal does not understand may protect any part of what it covers.
@@ -228,6 +251,8 @@ final class TraefikRoutes {
         }
     }
 
+    /// Returns the Traefik routers that cover a route key (host and path) with a higher priority than `router`,
+    /// and do not exclude `route`.
     private Stream<Router> precedingRouters(Router router, Route route, String key) {
         return routersByKey.computeIfAbsent(key, this::routersWith).stream()
                 .filter(other -> !other.route().excludes(route))
@@ -236,7 +261,11 @@ final class TraefikRoutes {
                 .filter(other -> !files.hasEntryPoints() || entryPoints.competes(router, other));
     }
 
-    /// A deployer's rule without a host has no effect on anybody.
+    /// Returns the routes that have a route key (host and path), each with the Traefik router, from the services'
+    /// labels.
+    ///
+    /// For a key without a host only administrators' services count, because such a rule of a deployer (a
+    /// non-admin user) has no effect.
     private List<RouterRoute> routersWith(String key) {
         RouteResolver scope = key.startsWith(Route.ANY_HOST) ? resolver.ofAdministrators() : resolver;
         return scope.services().apply(RouteLink.COVERS, key).stream()
@@ -247,8 +276,8 @@ final class TraefikRoutes {
                 .toList();
     }
 
-    /// Looks at the routers in files, and at those without a plain host. [Routes#blockedRoutes] has their longer
-    /// paths.
+    /// Rejects a route that may be protected by a router from Traefik's files, or by a router without a literal
+    /// host. [Routes#blockedRoutes] handles the longer paths of such routers.
     private void requireNoGuardElsewhere(Route route, Router router) {
         Map<String, Router> others = new LinkedHashMap<>(files.routers());
         for (ServiceSpec service : resolver.unconfined().apply(RouteLink.COVERS, RouteLink.ANY_HOST)) {
@@ -278,7 +307,8 @@ final class TraefikRoutes {
         });
     }
 
-    /// A router without middlewares may guard too: it leads its requests away from the application.
+    /// Returns whether the router `other` may restrict access to a route. Even a router without middlewares may do
+    /// so, by diverting requests from the application.
     private boolean mayGuard(Router other, Router router, Route route) {
         return other.middlewares().isEmpty() ? mayOverlap(other, route) : addsGuard(other, router, route, true);
     }
@@ -296,9 +326,10 @@ final class TraefikRoutes {
         }
     }
 
-    /// In their order, with the members of chains.
+    /// Resolves middleware names to definitions, in order, with chains expanded.
     ///
-    /// @param isImposed whether Traefik's configuration names them, so that no deployer may define them
+    /// @param isImposed whether the names come from Traefik's configuration, so that non-admin users' definitions
+    ///     do not count
     private List<Definition> resolveMiddlewares(List<String> named, boolean isImposed) {
         List<Definition> found = new ArrayList<>();
         Deque<Map.Entry<String, Boolean>> names = new ArrayDeque<>();
@@ -323,7 +354,7 @@ final class TraefikRoutes {
         RouteResolver scope = isImposed || isStored ? resolver.ofAdministrators() : resolver;
         boolean definesIt = scope.isConfined() == resolver.isConfined()
                 && RouteLink.DEFINES.namesOf(spec).anyMatch(name::equals);
-        // The state may still have the service's former spec.
+        // The cluster state may still have the service's previous spec.
         List<ServiceSpec> owners = Stream.concat(
                         definesIt ? Stream.of(spec) : Stream.empty(),
                         scope.services().apply(RouteLink.DEFINES, name).stream()

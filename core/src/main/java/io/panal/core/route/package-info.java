@@ -1,7 +1,8 @@
-/// HTTPS by host name: which service has which route, and which certificate the leader must get next.
+/// Resolves HTTPS routing by host name: which service has which route, and which certificate the leader must
+/// obtain next.
 ///
-/// **Invariant:** everything here follows from the state, so a new leader comes to the same answers and waits as
-/// long as the former one would have.
+/// **Invariant:** everything here is derived from the cluster state, so a new leader reaches the same results and
+/// keeps the previous leader's retry delays.
 @NullMarked
 package io.panal.core.route;
 

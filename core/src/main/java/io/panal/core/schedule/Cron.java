@@ -14,14 +14,14 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// A schedule: the five fields of crontab(5), in a time zone.
+/// A cron schedule: the five fields of crontab(5), in a time zone.
 ///
-/// If clocks are set forward and skip a scheduled time, the run starts at the change. If they are set back and
-/// show a scheduled time twice, only the first one counts. A schedule for every hour ignores such changes.
+/// If a daylight saving change skips a scheduled time, the run starts at the change. If a scheduled time occurs
+/// twice, only the first occurrence counts. A schedule for every hour ignores such changes.
 public final class Cron {
     private static final int FIELDS = 5;
     private static final int HOURS = 24;
-    /// There can be eight years between two 29 Februaries.
+    /// Limits how far ahead the next run is searched. There can be eight years between two 29 Februaries.
     private static final int SEARCH_YEARS = 9;
 
     private final CronField minute;
@@ -40,8 +40,10 @@ public final class Cron {
         this.zone = zone;
     }
 
+    /// Parses a cron expression.
+    ///
     /// @param expression five fields, or `@hourly`, `@daily`, `@weekly`, `@monthly`, `@yearly`
-    /// @param zone its name in the tz database; empty for UTC
+    /// @param zone the time zone's name in the tz database; empty for UTC
     /// @throws Malformed if the expression or zone is invalid, or no date matches
     public static Cron of(String expression, String zone) {
         String[] fields = expandAlias(expression.strip()).split("\\s+", -1);
@@ -72,11 +74,13 @@ public final class Cron {
         };
     }
 
-    /// The same times of day in another zone.
+    /// Returns a schedule with the same local times in another time zone.
     public Cron withZone(ZoneId other) {
         return new Cron(List.of(minute, hour, day, month, weekday), other);
     }
 
+    /// Parses the name of a time zone; an empty name means UTC.
+    ///
     /// @throws Malformed if the name is neither empty nor in the tz database
     public static ZoneId parseZone(String name) {
         try {
@@ -86,9 +90,7 @@ public final class Cron {
         }
     }
 
-    /// The first scheduled time after `after`.
-    ///
-    /// @return empty if there is none
+    /// Returns the first scheduled time strictly after `after`; empty if there is none.
     public Optional<Instant> next(Instant after) {
         LocalDate first = LocalDate.ofInstant(after, zone);
         return first.datesUntil(first.plusYears(SEARCH_YEARS))
@@ -97,7 +99,10 @@ public final class Cron {
                 .findFirst();
     }
 
-    /// Only where clocks change, the order of local times is not that of their instants.
+    /// Returns the first scheduled time on `date` that is later than `after`.
+    ///
+    /// Compares all instants only near a daylight saving change, because only there can local times and instants
+    /// differ in order.
     private Optional<Instant> firstRunOn(LocalDate date, Instant after) {
         Instant dayBefore = date.minusDays(1).atStartOfDay(zone).toInstant();
         if (Optional.ofNullable(zone.getRules().nextTransition(dayBefore))
@@ -116,7 +121,8 @@ public final class Cron {
         return Optional.empty();
     }
 
-    /// As in crontab(5): if both fields for days are restricted, a day needs to match only one of them.
+    /// Returns whether the schedule runs on a date. As in crontab(5), if both day fields are restricted, either
+    /// field may match.
     private boolean matchesDate(LocalDate date) {
         boolean inMonth = day.matches(date.getDayOfMonth());
         boolean inWeek = weekday.matches(date.getDayOfWeek().getValue() % 7);
@@ -129,7 +135,8 @@ public final class Cron {
                 .flatMap(at -> minute.values().stream().flatMap(past -> toInstants(date.atTime(at, past))));
     }
 
-    /// The instants at which clocks show a local time: one, unless clocks are set forward or back on that day.
+    /// Converts a scheduled local time to the instants at which to run: a single instant, except at a daylight
+    /// saving change.
     private Stream<Instant> toInstants(LocalDateTime localTime) {
         ZoneRules rules = zone.getRules();
         List<ZoneOffset> offsets = rules.getValidOffsets(localTime);
@@ -142,7 +149,7 @@ public final class Cron {
         return offsets.stream().limit(isEveryHour ? offsets.size() : 1).map(localTime::toInstant);
     }
 
-    /// The schedule is invalid. Users may see the message.
+    /// Signals an invalid cron expression or time zone. The message is suitable for users.
     public static final class Malformed extends IllegalArgumentException {
         private static final long serialVersionUID = 1;
 

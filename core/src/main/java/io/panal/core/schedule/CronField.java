@@ -7,17 +7,17 @@ import java.util.Locale;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 
-/// The numbers that match one field of a schedule.
+/// The set of numbers that a field of a cron expression matches.
 ///
-/// @param isWildcard whether the field began with `*`; see crontab(5) on the two fields for days
+/// @param isWildcard whether the field began with `*`; see crontab(5) on the two day fields
 record CronField(NavigableSet<Integer> values, boolean isWildcard) {
-    /// The field's range, and the names of its numbers if they have names.
+    /// The five cron fields, each with a range and any symbolic names.
     enum Kind {
         MINUTE("minute", 0, 59, ""),
         HOUR("hour", 0, 23, ""),
         DAY("day of the month", 1, 31, ""),
         MONTH("month", 1, 12, "jan feb mar apr may jun jul aug sep oct nov dec"),
-        /// Sunday is 0 and 7.
+        /// The day of the week, where both 0 and 7 mean Sunday.
         WEEKDAY("day of the week", 0, 7, "sun mon tue wed thu fri sat");
 
         private final String title;
@@ -59,7 +59,7 @@ record CronField(NavigableSet<Integer> values, boolean isWildcard) {
         values = Collections.unmodifiableNavigableSet(new TreeSet<>(values));
     }
 
-    /// Reads lists of numbers, names, ranges and steps: `1-5,10`, `mon-fri`, `*/15`, `8-18/2`.
+    /// Parses a cron field with lists, names, ranges and steps: `1-5,10`, `mon-fri`, `*/15`, `8-18/2`.
     static CronField of(Kind kind, String text) {
         NavigableSet<Integer> values = new TreeSet<>();
         for (String part : text.split(",", -1)) {

@@ -2,11 +2,11 @@ package io.panal.core.setting;
 
 import java.util.List;
 
-/// Says who may use a label or a route of the API, and why that is safe. A row of the tables `Label` and
-/// `Operation` that names none of these has [#ADMIN].
+/// Specifies who may use a label or an API endpoint, and why that is safe. A row of the tables `Label` and
+/// `Operation` defaults to [#ADMIN].
 ///
-/// Name a constant only if its reason is true of the new row. Otherwise add one, with a new [Grant] if the feature
-/// makes the leader or a daemon do work whose size the user chooses.
+/// Reuse a constant only if the stated reason is true of the new row. Otherwise add a constant, with a new [Grant]
+/// if the feature makes the leader or a daemon do work whose size the user chooses.
 public enum Access {
     ADMIN(Right.ADMIN, "This is the default."),
     HIDDEN(Right.HIDDEN, "Others get 404, so that `docker inspect` tries the next kind of object."),
@@ -30,15 +30,16 @@ public enum Access {
     TAKEOVER(Right.DEPLOY, "It gives up the last writes to the stack's volume.", Grant.TAKEOVER),
     TAKEOVER_LABEL(Right.DEPLOY, "It decides when the stack's volume fails over.", Grant.VOLUME_LABELS, Grant.TAKEOVER);
 
-    /// The least role that a user needs. For a route with a name in its path, the user needs it in that object's
-    /// stack. Otherwise any stack will do: the response is filtered, and the leader validates what is created.
+    /// The minimum role that a user needs. For an endpoint with an object's name in the path, the role is needed
+    /// in that object's stack. Otherwise any stack suffices: the response is filtered, and the leader validates
+    /// the created objects.
     public enum Right {
-        /// Needs no key.
+        /// Requires no authentication.
         ANYBODY,
         VIEW,
         DEPLOY,
         ADMIN,
-        /// As `ADMIN`, but others get 404.
+        /// Requires an administrator like `ADMIN`, but responds to other users with 404.
         HIDDEN
     }
 
@@ -54,16 +55,17 @@ public enum Access {
         this.grants = List.of(grants);
     }
 
+    /// Returns the minimum role that a user needs for this access.
     public Right right() {
         return right;
     }
 
-    /// Returns a sentence for the reference.
+    /// Returns the sentence that justifies this access level in the reference manual.
     public String reason() {
         return reason;
     }
 
-    /// Returns the grants that a user needs beside the role.
+    /// Returns the feature grants that a user needs in addition to the role.
     public List<Grant> grants() {
         return grants;
     }

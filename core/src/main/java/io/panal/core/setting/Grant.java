@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/// A feature that a deployer may use only after `panal user update --grant` has named it.
+/// A feature that a deployer (a non-admin user) may use only after an administrator's `panal user update --grant`.
 public enum Grant {
     TEMPLATES,
     VOLUME_LABELS,
@@ -12,7 +12,8 @@ public enum Grant {
     VERIFY,
     TAKEOVER;
 
-    /// The features that every deployer had before release 0.3.1. A new grant never joins this list.
+    /// The features that every non-admin user with deploy rights had before release 0.3.1. Never add a new grant
+    /// to this list.
     public static final List<Grant> LEGACY_DEFAULTS = List.of(TEMPLATES, VOLUME_LABELS, MOVE, VERIFY, TAKEOVER);
 
     /// Returns the name in commands and in the API, such as `volume-labels`.

@@ -4,13 +4,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// The definition of one label.
+/// The definition of an `io.panal.*` label: key, value type, default and access rights.
 ///
-/// @param key such as `io.panal.scale.min`; one that ends with `.NAME` stands for any name there
-/// @param defaultValue counts if the label is missing
-/// @param access who may write the label, and why
-/// @param isVisible whether viewers see the value
-/// @param prerequisite the label without which this one would have no effect
+/// @param key the key, such as `io.panal.scale.min`; a trailing `.NAME` stands for any name
+/// @param defaultValue the value if the label is missing
+/// @param access the users who may write the label, and the reason
+/// @param isVisible whether users with the viewer role see the value
+/// @param prerequisite another label without which this label would have no effect
 public record Setting<T>(
         String key,
         List<LabelPlace> places,
@@ -22,7 +22,9 @@ public record Setting<T>(
     public static final String PREFIX = "io.panal.";
     private static final String ANY_NAME = "NAME";
 
-    /// @param text the value as a user would write it
+    /// The default value of a label, both as a string and parsed.
+    ///
+    /// @param text the value as written by a user
     public record Default<T>(String text, T value) {}
 
     /// Defines a label that only administrators may write.
@@ -33,42 +35,47 @@ public record Setting<T>(
                 PREFIX + name, List.of(places), type, Optional.empty(), Access.ADMIN, false, Optional.empty());
     }
 
+    /// Returns this definition with a default value, parsed from `text`.
     public Setting<T> orElse(String text) {
         var parsed = new Default<>(text, type.parser().apply(text));
         return new Setting<>(key, places, type, Optional.of(parsed), access, isVisible, prerequisite);
     }
 
-    /// Returns this label, opened to the deployers that `next` describes.
+    /// Returns this definition with another access level, so that non-admin users may write the label.
     public Setting<T> openedAs(Access next) {
         return new Setting<>(key, places, type, defaultValue, next, isVisible, prerequisite);
     }
 
+    /// Returns this definition with the label's value visible to users with the viewer role.
     public Setting<T> visible() {
         return new Setting<>(key, places, type, defaultValue, access, true, prerequisite);
     }
 
+    /// Returns this definition with a prerequisite: the label is an error unless `other` is also set.
     public Setting<T> needs(Setting<?> other) {
         return new Setting<>(key, places, type, defaultValue, access, isVisible, Optional.of(other));
     }
 
-    /// The key with this in place of `NAME`.
+    /// Returns the label key with `name` in place of the placeholder `NAME`.
     public String keyFor(String name) {
         return key.replace(ANY_NAME, name);
     }
 
+    /// Returns whether a label key belongs to this definition. A trailing `NAME` in the definition matches any
+    /// suffix.
     public boolean matches(String label) {
         return key.endsWith(ANY_NAME)
                 ? label.regionMatches(0, key, 0, key.length() - ANY_NAME.length())
                 : label.equals(key);
     }
 
-    /// Whether an empty value counts as no label, as when a variable switches a backup off. An empty guard of a
-    /// service must not open its route.
+    /// Returns whether an empty value counts as an absent label, as when an empty variable switches a backup off.
+    /// False for service labels, because an empty access restriction must not open a route.
     public boolean mayBeEmpty() {
         return defaultValue.isEmpty() && (places.contains(LabelPlace.VOLUME) || places.contains(LabelPlace.SWARM));
     }
 
-    /// Where the label belongs, and how to put it there.
+    /// Returns a phrase for error messages on where the label belongs and how to set the label there.
     public String directions() {
         return places.stream().map(LabelPlace::directions).collect(Collectors.joining(", or to "));
     }

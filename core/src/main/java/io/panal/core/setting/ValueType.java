@@ -14,11 +14,12 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// How the text of a label becomes a value.
+/// The syntax, documentation and parser of a label's value.
 ///
-/// @param description continues "write ...", and is followed by the example
-/// @param pattern a regular expression of Java and of JSON Schema that every valid text matches as a whole
-/// @param parser gets a text without blanks at its ends; throws `IllegalArgumentException` with a reason for users
+/// @param description a phrase that continues "write ...", and is followed by the example
+/// @param pattern a regular expression, valid in Java and JSON Schema, that every valid string matches as a whole
+/// @param parser a function that parses a trimmed string, or throws `IllegalArgumentException` with a reason for
+///     users
 public record ValueType<T>(String description, String example, String pattern, Function<String, T> parser) {
     public static final String ANYTHING = "[\\s\\S]*";
 
@@ -51,7 +52,8 @@ public record ValueType<T>(String description, String example, String pattern, F
     public static final ValueType<ZoneId> TIME_ZONE =
             new ValueType<>("a time zone", "Europe/Madrid", "[\\w/+:-]*", Cron::parseZone);
 
-    /// A type whose only reason for a refusal is its description.
+    /// Creates a value type that rejects any invalid string with the same message, built from the description and
+    /// the example.
     public static <T> ValueType<T> of(
             String description, String example, String pattern, Function<String, Optional<T>> parser) {
         return new ValueType<>(description, example, pattern, text -> {
@@ -61,10 +63,12 @@ public record ValueType<T>(String description, String example, String pattern, F
         });
     }
 
+    /// Creates a value type for strings that match `pattern`.
     public static ValueType<String> text(String description, String example, String pattern) {
         return of(description, example, pattern, Optional::of);
     }
 
+    /// Creates a value type for durations from `leastSeconds` to 168 hours.
     public static ValueType<Duration> delay(int leastSeconds, String example) {
         return of(
                 "a time from " + leastSeconds + "s to 168h",
@@ -74,7 +78,7 @@ public record ValueType<T>(String description, String example, String pattern, F
                         .filter(time -> time.toSeconds() >= leastSeconds && time.toSeconds() <= 168 * 3600));
     }
 
-    /// The constants of an enum, in lower case.
+    /// Creates a value type that accepts the lower-case names of an enum's constants.
     public static <E extends Enum<E>> ValueType<E> oneOf(E[] constants) {
         List<String> words = Stream.of(constants)
                 .map(constant -> constant.name().toLowerCase(Locale.ROOT))
@@ -82,12 +86,13 @@ public record ValueType<T>(String description, String example, String pattern, F
         return oneOf(words).map(word -> constants[words.indexOf(word)]);
     }
 
+    /// Creates a value type that accepts exactly the listed words.
     public static ValueType<String> oneOf(List<String> words) {
         String others = String.join(", ", words.subList(0, words.size() - 1));
         return text(others + " or " + words.getLast(), words.getFirst(), String.join("|", words));
     }
 
-    /// A record without unknown fields.
+    /// Creates a value type that parses a JSON object into a record, and rejects unknown fields.
     public static <T> ValueType<T> json(Class<T> type, String example) {
         return text("a JSON object", example, "\\{" + ANYTHING + "\\}").map(text -> {
             try {
@@ -98,7 +103,7 @@ public record ValueType<T>(String description, String example, String pattern, F
         });
     }
 
-    /// Any number of such values, with commas between them.
+    /// Returns a value type for a comma-separated, possibly empty list of this type's values.
     public ValueType<List<T>> list() {
         return new ValueType<>(
                 description + ", or several with commas",
@@ -107,7 +112,7 @@ public record ValueType<T>(String description, String example, String pattern, F
                 text -> split(text).stream().map(parser).toList());
     }
 
-    /// The entries of a list with commas.
+    /// Splits a comma-separated string into trimmed entries, and drops empty entries.
     public static List<String> split(String text) {
         return Stream.of(text.split(",", -1))
                 .map(String::strip)
@@ -115,11 +120,14 @@ public record ValueType<T>(String description, String example, String pattern, F
                 .toList();
     }
 
-    /// @param next may throw as the parser does
+    /// Returns a value type with the same syntax that converts each parsed value.
+    ///
+    /// @param next the conversion, which may throw `IllegalArgumentException` like the parser
     public <R> ValueType<R> map(Function<T, R> next) {
         return new ValueType<>(description, example, pattern, parser.andThen(next));
     }
 
+    /// Returns this type with another example value for the documentation.
     public ValueType<T> withExample(String other) {
         return new ValueType<>(description, other, pattern, parser);
     }

@@ -1,6 +1,7 @@
-/// What a row of the table of settings is made of. The table itself is `core/model/Label`.
+/// Provides the building blocks that define an `io.panal.*` label: value type, placement and access rights. The
+/// table of labels is `core/model/Label`.
 ///
-/// **Invariant:** a text becomes a value only through its [ValueType], which says why if it cannot.
+/// **Invariant:** a string is parsed only by the label's [ValueType], which explains any rejection.
 @NullMarked
 package io.panal.core.setting;
 

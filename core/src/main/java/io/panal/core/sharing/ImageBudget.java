@@ -8,30 +8,37 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// How much space a node gives to images that nothing needs, and which of them it removes.
+/// The garbage collection policy for a node's unused images.
 ///
-/// @param unusedBytes the most that unused images may take together
-/// @param diskPercent if the disk is fuller than this, unused images give way, however small they are
-/// @param minimumAge an image that was used within this time stays in any case
+/// @param unusedBytes the most space that unused images may take together
+/// @param diskPercent the disk usage above which unused images are removed, however small
+/// @param minimumAge the time after the last use during which an image is always kept
 public record ImageBudget(long unusedBytes, int diskPercent, Duration minimumAge) {
     public static final ImageBudget DEFAULT = new ImageBudget(2L << 30, 85, Duration.ofMinutes(5));
 
-    /// @param isSpare whether it may be removed; the others only protect the parts that they share
-    /// @param parts sizes in bytes by a name that is equal for parts that are stored once
+    /// A local image, as input to garbage collection.
+    ///
+    /// @param isSpare whether the image may be removed; other images only protect shared parts
+    /// @param parts the size of each part in bytes, by a name that is equal for parts stored only once
     public record Image(String digest, boolean isSpare, Instant lastUsed, Map<String, Long> parts) {
-        /// The same image, which must stay.
+        /// Returns a copy that garbage collection must not remove.
         public Image asNeeded() {
             return new Image(digest, false, lastUsed, parts);
         }
     }
 
-    /// @param freeBytes what others than root may still write
+    /// The capacity and free space of the disk that stores images.
+    ///
+    /// @param freeBytes the space available to non-root users
     public record Disk(long totalBytes, long freeBytes) {}
 
-    /// @param freedBytes what its removal frees after the removals before it
+    /// An image selected for removal.
+    ///
+    /// @param freedBytes the space that this removal frees after the preceding removals
     public record Removal(String digest, long freedBytes) {}
 
-    /// The images to remove, the longest unused first, until both limits are kept or none is left.
+    /// Selects images to remove, least recently used first, until both space limits are satisfied or no candidate
+    /// is left.
     public List<Removal> removals(List<Image> images, Disk disk, Instant now) {
         Map<String, Integer> users = new TreeMap<>();
         Map<String, Long> unused = new TreeMap<>();

@@ -16,55 +16,62 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// Sends nodes that need a piece of an image to nodes that have it, or to the registry.
+/// Directs each node that needs an image piece (a blob) to a peer with that piece, or to the registry. Runs on the
+/// leader.
 ///
-/// A node serves each piece as soon as it has received it, so the number of sources doubles again and again. While
-/// a node fetches a piece from the registry, others wait for its copy.
+/// A node serves each piece as soon as the download is complete, so the number of sources keeps doubling. While a
+/// node fetches a piece from the registry, other nodes wait for that copy.
 public final class ImageDistribution implements Actor<SharingEvent, SharingEffect> {
-    /// Used instead of a piece's digest for connections to the swarm's own registry.
+    /// The stand-in for a piece's digest that identifies connections to the swarm's built-in registry.
     public static final String REGISTRY = "registry";
 
-    /// Used instead of a digest for connections that announce a push to it.
+    /// The stand-in for a piece's digest that identifies connections announcing a push to the built-in registry.
     public static final String PUSH = "push";
 
-    /// The most pieces that a node sends at the same time. With more, all would be slower and none would finish
-    /// earlier.
+    /// Limits the pieces that a node uploads at the same time. With more uploads, all would be slower and none
+    /// would finish earlier.
     static final int UPLOADS_MAX = 3;
-    /// The most transfers of one receiver that count towards this limit, so that it cannot block a source for
-    /// others.
+    /// Limits how many uploads to the same receiver count towards [#UPLOADS_MAX], so that a single receiver cannot
+    /// block a source.
     static final int COUNTED_UPLOADS_PER_RECEIVER_MAX = 2;
-    /// The most nodes that fetch one piece from the registry at the same time. The second is there in case the
-    /// first is slow.
+    /// Limits the nodes that fetch the same piece from the registry at the same time. The second fetch is a hedge
+    /// against a slow first fetch.
     static final int REGISTRY_FETCHES_MAX = 2;
-    /// The most requests of a node that can wait or be served at the same time; usually there are only a few.
+    /// Limits a node's waiting and running piece requests; normally there are only a few.
     static final int REQUESTS_PER_NODE_MAX = 200;
-    /// How long to wait for nodes to report what they have; they answer immediately.
+    /// The time to wait for nodes to report which pieces are available locally. Nodes normally respond
+    /// immediately.
     static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(1);
-    /// After this time without a report, a transfer counts as ended. Nodes report every few seconds.
+    /// The time without a progress report after which a transfer counts as ended. Nodes report every few seconds.
     static final Duration SILENCE_LIMIT = Duration.ofSeconds(20);
-    /// After this time, a node no longer waits for others to fetch a piece, and goes to the registry itself. If a
-    /// node has the piece but is busy, the wait continues.
+    /// The time after which a node stops waiting for peers to fetch a piece, and uses the registry. If a peer has
+    /// the piece but is busy, the wait continues.
     static final Duration PEER_WAIT_TIMEOUT = Duration.ofMinutes(2);
 
+    /// The time after an image's last request for which the locations of the pieces are cached.
     private static final Duration RETENTION = Duration.ofMinutes(1);
 
     private final Map<Id<Node>, Member> members = new TreeMap<>();
     private final Map<String, PieceLocations> images = new TreeMap<>();
-    /// The waiting demands, in the order of the requests.
+    /// The piece requests that have no source yet, in order of arrival.
     private final Map<Request, Demand> waiting = new LinkedHashMap<>();
 
     private final Map<Request, Transfer> transfers = new TreeMap<>();
-    /// The node that stores the images of the swarm's own registry, as last sent to the nodes.
+    /// The node that stores the images of the swarm's built-in registry, as last announced to the nodes.
     private Optional<Id<Node>> registryNode = Optional.empty();
 
-    /// The version of the state that named this node. Events with an older state do not change it back.
+    /// The version of the cluster state that named the registry's node. Events with an older state do not revert
+    /// the choice.
     private long registryNodeVersion;
 
     private Optional<Instant> wake = Optional.empty();
 
-    /// @param port 0 if the node serves no pieces
+    /// A node that has a session with the leader and takes part in image distribution.
+    ///
+    /// @param port the port that serves pieces; 0 if the node serves none
     private record Member(String session, int port) {}
 
+    /// Identifies a request by the requesting node and that node's request number.
     private record Request(Id<Node> node, long number) implements Comparable<Request> {
         private static final Comparator<Request> ORDER =
                 Comparator.comparing(Request::node).thenComparingLong(Request::number);
@@ -75,12 +82,13 @@ public final class ImageDistribution implements Actor<SharingEvent, SharingEffec
         }
     }
 
+    /// A piece request that waits for a source, with the known locations of the image's pieces.
     private record Demand(NodeImageMessage.Seeks message, PieceLocations locations, Instant since) {}
 
-    /// A transfer of a piece.
+    /// A running download of an image piece.
     ///
-    /// @param from empty for the registry
-    /// @param lastProgressAt when the receiver last reported progress
+    /// @param from the source node; empty for the registry
+    /// @param lastProgressAt the time of the receiver's last progress report
     private record Transfer(String piece, Optional<Id<Node>> from, Instant lastProgressAt) {}
 
     @Override
@@ -128,6 +136,8 @@ public final class ImageDistribution implements Actor<SharingEvent, SharingEffec
         return member != null && member.session().equals(session);
     }
 
+    /// Registers a node at the first message of a session, dispatches later messages, and ignores messages of
+    /// other sessions.
     private void onMessage(SharingEvent.MessageReceived received, Instant now, List<SharingEffect> effects) {
         Id<Node> node = received.node();
         if (received.message() instanceof NodeImageMessage.Lends(int port)) {
@@ -146,7 +156,8 @@ public final class ImageDistribution implements Actor<SharingEvent, SharingEffec
             case NodeImageMessage.Lends _ -> throw new IllegalStateException("heard before");
             case NodeImageMessage.Seeks seeks -> onPieceRequested(received, seeks, now, effects);
             case NodeImageMessage.Visits(long number, boolean isPush) -> {
-                // Who writes to the registry or keeps it decides what managers run.
+                // Only managers may push to or host the registry, because both control the images that managers
+                // run.
                 Optional<Id<Node>> reachableRegistry = registryNode.filter(kept -> members.containsKey(kept)
                         && member(kept).port() > 0
                         && isManager(kept, received.view())
@@ -218,7 +229,7 @@ public final class ImageDistribution implements Actor<SharingEvent, SharingEffec
         transfers.keySet().removeIf(request -> request.node().equals(node));
     }
 
-    /// Answers the requests for which there is a source now.
+    /// Responds to each waiting piece request that can start now, with the least busy peer or with the registry.
     private void assignSources(View view, Instant now, List<SharingEffect> effects) {
         for (Map.Entry<Request, Demand> entry : List.copyOf(waiting.entrySet())) {
             Request request = entry.getKey();
@@ -244,6 +255,8 @@ public final class ImageDistribution implements Actor<SharingEvent, SharingEffec
         }
     }
 
+    /// Returns the messages that authorize the download at the source node, if any, and name the source to the
+    /// requester.
     private List<SharingEffect> respond(Request request, String piece, Optional<Id<Node>> lender, View view) {
         List<SharingEffect> messages = new ArrayList<>();
         lender.ifPresent(node -> messages.add(messageTo(node, new LeaderImageMessage.Admits(request.node(), piece))));
@@ -253,6 +266,7 @@ public final class ImageDistribution implements Actor<SharingEvent, SharingEffec
         return messages;
     }
 
+    /// Returns the number of a node's running uploads, counting only a limited number per receiver.
     private long uploadLoad(Id<Node> lender) {
         return uploadsByReceiver(lender).values().stream()
                 .mapToLong(count -> Math.min(count, COUNTED_UPLOADS_PER_RECEIVER_MAX))

@@ -10,12 +10,15 @@ import io.panal.core.store.View;
 import io.panal.core.volume.VolumeClaims;
 import java.util.Optional;
 
-/// Decides which images a node may fetch from other nodes.
+/// Decides which images a node is authorized to fetch from other nodes.
 final class ImageEntitlement {
     private ImageEntitlement() {}
 
-    /// Whether the node has a task, to run or to prepare, that uses the image with this digest; or receives the
-    /// volume of such a task, keeps its standby, or checks its backup. A manager needs all for the swarm's backup.
+    /// Returns whether a node may fetch the image with this digest from peers.
+    ///
+    /// The node must have a task, to run or to prepare, that uses the image; or must receive the volume of such a
+    /// task, keep the standby, or verify the backup. A manager may fetch all needed images, for the swarm's
+    /// backup.
     static boolean mayFetch(View view, Id<Node> node, String image) {
         return view.tasksOn(node).stream()
                         .anyMatch(task -> isMeantToRun(task)
@@ -43,7 +46,8 @@ final class ImageEntitlement {
                 || (!image.isEmpty() && revision.managerDigest().equals(image));
     }
 
-    /// An update pulls its image on the old task's node.
+    /// Returns whether the image belongs to the current revision of the task's service. An update pulls the new
+    /// image on the old task's node.
     private static boolean isPrePulledForUpdate(Task task, String image, View view) {
         return view.services()
                 .find(task.serviceId())

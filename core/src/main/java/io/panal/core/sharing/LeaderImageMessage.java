@@ -6,38 +6,42 @@ import io.panal.core.model.Node;
 import java.util.List;
 import java.util.Optional;
 
-/// A message about images from the leader to a node.
+/// A message of the image distribution protocol, from the leader to a node.
 @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
 public sealed interface LeaderImageMessage {
-    /// Asks which pieces of this image the node has. The node answers with [NodeImageMessage.Has].
+    /// Queries which pieces of an image the node has. The node responds with [NodeImageMessage.Has].
     record Asks(String image) implements LeaderImageMessage {}
 
-    /// The answer to a node's request.
+    /// The leader's response to a node's numbered request about images.
     sealed interface Reply extends LeaderImageMessage {
+        /// Returns the number of the node's request that this message responds to.
         long request();
     }
 
-    /// The keys in [NodeImageMessage.Spares] that a service needs.
+    /// Lists the image keys from a [NodeImageMessage.Spares] request that a service still needs, and that the node
+    /// must keep.
     record Needs(long request, List<String> keys) implements Reply {
         public Needs {
             keys = List.copyOf(keys);
         }
     }
 
-    /// Where the node can fetch a piece that it requested, or reach the swarm's registry.
+    /// Names the peer from which the node can fetch a requested piece, or at which the swarm's registry runs.
     ///
-    /// @param lender empty if the node must use the image's registry, or if the node with the swarm's registry is
-    ///     unreachable
+    /// @param lender the peer; empty if the node must use the image's registry, or if the node with the swarm's
+    ///     registry is unreachable
     record Source(long request, Optional<Lender> lender) implements Reply {}
 
-    /// @param address the address without port, as in the cluster's state
+    /// A peer node that serves image pieces or the swarm's registry.
+    ///
+    /// @param address the address without port, as in the cluster state
     record Lender(Id<Node> node, String address, int port) {}
 
-    /// Allows another node to fetch a piece from this node once.
+    /// Authorizes another node to fetch an image piece from the receiving node once.
     record Admits(Id<Node> node, String piece) implements LeaderImageMessage {}
 
-    /// The node that stores the images of the swarm's own registry from now on.
+    /// Announces the node that stores the images of the swarm's built-in registry from now on.
     ///
-    /// @param keeper empty if there is no such registry
+    /// @param keeper the registry's node; empty if there is no such registry
     record Registry(Optional<Id<Node>> keeper) implements LeaderImageMessage {}
 }

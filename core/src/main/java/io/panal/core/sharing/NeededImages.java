@@ -17,21 +17,24 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// The images that the swarm's services need: those of their tasks and hooks, now and after a rollback.
+/// Computes the images that the tasks and hooks of the swarm's services need, now or after a rollback.
 public final class NeededImages {
-    /// Of each stack. The images of its whole history could fill a disk.
+    /// The number of successful releases per stack whose images are kept. The images of the whole history could
+    /// fill a disk.
     private static final int SUCCESSFUL_RELEASES_KEPT = 3;
 
     private NeededImages() {}
 
-    /// How a name is compared: its digest if it has one, otherwise its full form with a tag.
+    /// Normalizes an image reference for comparison: the digest if present, and otherwise the fully qualified name
+    /// with a tag.
     public static String key(String name) {
         return ImageNames.hasDigest(name)
                 ? name.substring(name.indexOf('@') + 1)
                 : ImageNames.full(ImageNames.withDefaultTag(name));
     }
 
-    /// @return their [#key]s
+    /// Returns the [#key] of every image needed by a current or previous service spec, a remaining task, or a
+    /// recent stack release.
     public static NavigableSet<String> of(View view) {
         NavigableSet<String> keys = new TreeSet<>();
         for (Service service : view.services().all()) {

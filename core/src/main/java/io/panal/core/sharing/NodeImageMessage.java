@@ -5,13 +5,13 @@ import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import java.util.List;
 
-/// A message about images from a node to the leader. Images and pieces (layers, configurations, manifests) are
-/// identified by digests such as `sha256:...`.
+/// A message of the image distribution protocol, from a node to the leader. Images and pieces (layers,
+/// configurations, manifests) are identified by digests such as `sha256:...`.
 @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
 public sealed interface NodeImageMessage {
-    /// The first message of each session: other nodes can fetch pieces from this node.
+    /// Announces the port from which other nodes can fetch image pieces, as the first message of each session.
     ///
-    /// @param port the port at the node's address; 0 if it serves no pieces
+    /// @param port the port at the node's address; 0 if the node serves no pieces
     record Lends(int port) implements NodeImageMessage {
         public Lends {
             if (port < 0 || port > 0xffff) {
@@ -20,10 +20,11 @@ public sealed interface NodeImageMessage {
         }
     }
 
-    /// The node needs a piece of an image for a task. The leader answers with [LeaderImageMessage.Source].
+    /// Requests a source for an image piece that a task needs. The leader responds with
+    /// [LeaderImageMessage.Source].
     ///
     /// @param request a number that the node uses only once
-    /// @param without nodes that did not send the piece, or sent wrong data
+    /// @param without the nodes to exclude, which did not send the piece or sent wrong data
     record Seeks(long request, String image, String piece, List<Id<Node>> without) implements NodeImageMessage {
         private static final int EXCLUDED_NODES_MAX = 100;
 
@@ -34,30 +35,31 @@ public sealed interface NodeImageMessage {
         }
     }
 
-    /// A client on this node uses the swarm's own registry. The leader answers with [LeaderImageMessage.Source].
+    /// Requests access to the swarm's built-in registry for a client on this node. The leader responds with
+    /// [LeaderImageMessage.Source].
     ///
-    /// @param isPush whether the node's daemon wants a permit to push; only managers get one
+    /// @param isPush whether the node's daemon requests permission to push, which only managers get
     record Visits(long request, boolean isPush) implements NodeImageMessage {}
 
-    /// The node would like to remove images. The leader answers with [LeaderImageMessage.Needs].
+    /// Lists the images that the node intends to remove. The leader responds with [LeaderImageMessage.Needs].
     ///
-    /// @param keys the images' keys, as of [NeededImages#key]
+    /// @param keys the images' keys, from [NeededImages#key]
     record Spares(long request, List<String> keys) implements NodeImageMessage {
         public Spares {
             keys = List.copyOf(keys);
         }
     }
 
-    /// The node is still receiving the piece.
+    /// Reports that the node is still downloading the piece of a request, as a keepalive.
     record Goes(long request) implements NodeImageMessage {}
 
-    /// The node has received the piece, or no longer fetches it.
+    /// Reports that the node has finished or abandoned downloading the piece of a request.
     record Ends(long request) implements NodeImageMessage {}
 
-    /// The node has these pieces of an image and can send them to others.
+    /// Reports the pieces of an image that the node has and can serve to peers.
     ///
-    /// @param pieces the pieces that have just arrived, or all after [LeaderImageMessage.Asks]; none if the node
-    ///     does not have the image
+    /// @param pieces the pieces that have just arrived, or all pieces after [LeaderImageMessage.Asks]; empty if
+    ///     the node lacks the image
     record Has(String image, List<String> pieces) implements NodeImageMessage {
         public Has {
             pieces = List.copyOf(pieces);
@@ -65,7 +67,8 @@ public sealed interface NodeImageMessage {
         }
     }
 
-    /// The leader keeps these names, and the node may be compromised.
+    /// Rejects a name that is longer than any digest, because the leader keeps these names in memory and the node
+    /// is untrusted.
     private static void checkLength(String name) {
         if (name.length() > "sha512:".length() + 128) {
             throw new IllegalArgumentException("a name is longer than any digest");

@@ -9,15 +9,17 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// The nodes that have pieces of one image, according to their reports.
+/// Tracks which nodes have which pieces (blobs) of an image, according to the nodes' reports.
 final class PieceLocations {
-    /// Images have a few dozen pieces. If a node reports thousands, the rest is ignored.
+    /// Limits the pieces accepted from each node's reports; the rest is ignored. Real images have a few dozen
+    /// pieces.
     private static final int PIECES_PER_NODE_MAX = 2000;
 
     private final Map<String, Set<Id<Node>>> holders = new TreeMap<>();
-    /// By node, so that the inventions of one do not crowd out the pieces of others.
+    /// The number of pieces recorded for each node, so that a node's false reports cannot crowd out other nodes'
+    /// pieces.
     private final Map<Id<Node>, Integer> pieceCounts = new TreeMap<>();
-    /// Nodes that have not answered yet.
+    /// The queried nodes that have not responded yet.
     private final Set<Id<Node>> awaitedNodes = new TreeSet<>();
 
     private Instant responseDeadline = Instant.EPOCH;
@@ -48,7 +50,7 @@ final class PieceLocations {
         return holders.getOrDefault(piece, Set.of());
     }
 
-    /// Whether a node may still report that it has the image.
+    /// Returns whether a queried node may still report having the image before the deadline.
     boolean isAwaitingReports(Instant now) {
         return !awaitedNodes.isEmpty() && now.isBefore(responseDeadline);
     }

@@ -1,8 +1,8 @@
-/// Decides from which node or registry each node of the swarm fetches the pieces of an image. Start at
-/// [ImageDistribution].
+/// Coordinates peer-to-peer image distribution: decides from which node or registry each node fetches the pieces
+/// (layers, configurations, manifests) of an image. Start at [ImageDistribution].
 ///
-/// **Invariant:** nodes only get sources for images of their own tasks. Nothing here is stored: a new leader asks
-/// the nodes again.
+/// **Invariant:** a node gets sources only for the images of its own tasks. Nothing here is stored: a new leader
+/// queries the nodes again.
 @NullMarked
 package io.panal.core.sharing;
 

@@ -26,10 +26,10 @@ import java.util.TreeMap;
 import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
 
-/// The IPv4 addresses in use in each network. Immutable.
+/// Tracks the IPv4 addresses in use in each network. Immutable.
 ///
-/// Derived from services, tasks that have not ended, nodes, guests and volumes: an address is free as soon as its
-/// last object is gone.
+/// Derived from services, tasks that have not ended, nodes, standalone containers and volumes: an address is free
+/// as soon as the last object with that address is gone.
 public final class AddressLeases implements DerivedIndex<AddressLeases> {
     static final AddressLeases NONE = new AddressLeases(TreePMap.empty());
 
@@ -39,10 +39,11 @@ public final class AddressLeases implements DerivedIndex<AddressLeases> {
         this.networks = networks;
     }
 
-    /// The addresses in use in one network.
+    /// The addresses in use in a network.
     ///
-    /// @param latest the last address that was allocated; it may be free again
-    /// @param sharers counts the owners beyond the first, because a [SlotAddress] belongs to volumes and tasks
+    /// @param latest the last address that was allocated, which may be free again
+    /// @param sharers the number of each address's owners beyond the first, because a [SlotAddress] belongs to
+    ///     volumes and tasks
     private record UsedAddresses(UsedNumbers numbers, long latest, PSortedMap<Long, Integer> sharers) {
         static final UsedAddresses NOTHING = new UsedAddresses(UsedNumbers.NONE, Ipv4Addresses.INVALID, TreePMap.empty());
 
@@ -93,7 +94,9 @@ public final class AddressLeases implements DerivedIndex<AddressLeases> {
         return new AddressLeases(changed);
     }
 
+    /// An operation that marks an address as used or releases the address.
     private interface AddressOperation {
+        /// Returns a network's used addresses after adding or releasing `address`.
         UsedAddresses apply(UsedAddresses before, long address);
     }
 
@@ -135,14 +138,14 @@ public final class AddressLeases implements DerivedIndex<AddressLeases> {
         };
     }
 
-    /// The last allocated address of each network, by the network's id.
+    /// Returns the last allocated address of each network, by network id, for snapshots.
     Map<String, Long> lastAllocatedByNetwork() {
         Map<String, Long> latest = new TreeMap<>();
         networks.forEach((network, taken) -> latest.put(network.value(), taken.latest()));
         return latest;
     }
 
-    /// Returns the same leases with other values of [#lastAllocatedByNetwork()].
+    /// Returns a copy with the last allocated address of each network restored, as from a snapshot.
     AddressLeases withLastAllocated(Map<String, Long> latest) {
         PSortedMap<Id<Network>, UsedAddresses> remembered = networks;
         for (Map.Entry<String, Long> entry : latest.entrySet()) {
@@ -157,17 +160,18 @@ public final class AddressLeases implements DerivedIndex<AddressLeases> {
         return networks.getOrDefault(network, UsedAddresses.NOTHING);
     }
 
+    /// Returns whether an IPv4 address, given as a number, is in use in the network.
     public boolean isTaken(Id<Network> network, long address) {
         return usedIn(network).numbers().has(address);
     }
 
-    /// How many addresses are in use between `from` and `to`, both included.
+    /// Returns the number of addresses in use between `from` and `to`, inclusive.
     public long count(Id<Network> network, long from, long to) {
         return usedIn(network).numbers().count(from, to);
     }
 
-    /// The last allocated address, if it is between `from` and `to`, both included; else the highest one in use
-    /// there.
+    /// Returns the last allocated address if between `from` and `to`, inclusive; otherwise the highest address in
+    /// use in that range.
     public OptionalLong lastAllocated(Id<Network> network, long from, long to) {
         UsedAddresses taken = usedIn(network);
         return taken.latest() >= from && taken.latest() <= to
@@ -175,7 +179,7 @@ public final class AddressLeases implements DerivedIndex<AddressLeases> {
                 : taken.numbers().highest(from, to);
     }
 
-    /// The first free address between `from` and `to`, both included.
+    /// Returns the lowest free address between `from` and `to`, inclusive; empty if the range is full.
     public OptionalLong firstFree(Id<Network> network, long from, long to) {
         return usedIn(network).numbers().firstFree(from, to);
     }

@@ -4,11 +4,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// A node of the tree in a [PersistentSortedSet]. All its children have the same height. Its arrays never change.
+/// A node of the persistent B-tree behind [PersistentSortedSet]. All children have the same height, and the arrays
+/// are never modified.
 ///
-/// @param elements in a leaf, all its elements; otherwise the first element of each child
-/// @param numbers the sort numbers of `elements`
-/// @param ends for each child, the number of elements up to its end
+/// @param elements the elements of a leaf, or the first element of each child
+/// @param numbers the numeric sort keys of `elements`
+/// @param ends the cumulative element count up to the end of each child
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record Branch(Object[] elements, long[] numbers, Branch[] children, int[] ends) {
     private static final int WIDTH_MAX = 32;
@@ -40,17 +41,18 @@ record Branch(Object[] elements, long[] numbers, Branch[] children, int[] ends) 
         return children.length == 0;
     }
 
-    /// The number of its own elements or children.
+    /// Returns the number of this tree node's direct children, or of a leaf's elements.
     int width() {
         return numbers.length;
     }
 
-    /// The number of all elements below it.
+    /// Returns the number of elements in this subtree.
     int size() {
         return isLeaf() ? width() : ends[ends.length - 1];
     }
 
-    /// Adds or removes levels above a changed root, until it is neither too wide nor has a single child.
+    /// Returns a valid root for this changed tree, by splitting a root that is too wide or collapsing a root with
+    /// a single child.
     Branch asRoot() {
         Branch root = this;
         while (root.width() > WIDTH_MAX) {
@@ -62,9 +64,10 @@ record Branch(Object[] elements, long[] numbers, Branch[] children, int[] ends) 
         return root;
     }
 
-    /// Replaces the children. Usually reads only the changed ones, and shares the arrays that stay the same.
+    /// Returns this tree node with the children replaced. Unless rebalancing is needed, reads only the changed
+    /// children and shares the unchanged arrays.
     ///
-    /// @param next for each child itself or its successor, which may have any width; the result owns the array
+    /// @param next each child, unchanged or replaced by a branch of any width; the result owns the array
     /// @return a branch that may be too wide, or empty
     @SuppressWarnings("ReferenceEquality") // an unchanged child or element is the same object
     Branch withChildren(Branch[] next) {
@@ -96,7 +99,8 @@ record Branch(Object[] elements, long[] numbers, Branch[] children, int[] ends) 
         return new Branch(firsts, firstNumbers, next, moved);
     }
 
-    /// Cuts children that are too wide, drops empty ones, and joins a narrow one with its neighbour if both fit.
+    /// Builds a tree node after splitting children that are too wide, dropping empty children, and merging a
+    /// narrow child with a neighbour if both fit.
     private static Branch rebalance(Branch[] children) {
         List<Branch> kept = new ArrayList<>(children.length + 1);
         for (int i = 0; i < children.length; i++) {
@@ -130,7 +134,10 @@ record Branch(Object[] elements, long[] numbers, Branch[] children, int[] ends) 
         return both;
     }
 
-    /// @param isLast whether elements that are added in order will follow; the pieces before them then stay full
+    /// Splits a tree node that is too wide into nodes of the allowed width.
+    ///
+    /// @param isLast whether ascending insertions will follow this node, so that all parts but the last are filled
+    ///     completely
     private List<Branch> split(boolean isLast) {
         int partWidth = isLast ? WIDTH_MAX : Math.ceilDiv(width(), Math.ceilDiv(width(), WIDTH_MAX));
         List<Branch> pieces = new ArrayList<>();

@@ -9,11 +9,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The state with the changes of the current turn, so that later steps of the turn see the earlier ones.
+/// The cluster state plus the uncommitted changes of the current turn (a pass of the leader's reconciliation
+/// loop), so that later steps see the changes of earlier steps.
 ///
 /// If a turn changes an object several times, the batch contains only the last version. If a turn creates and
-/// deletes an object, the batch does not contain it.
+/// deletes an object, the batch omits the object.
 public final class Draft {
+    /// Identifies a changed object by kind and id.
     private record Key(String kind, String id) implements Comparable<Key> {
         @Override
         public int compareTo(Key other) {
@@ -25,25 +27,27 @@ public final class Draft {
     private final View base;
     private final Instant at;
     private final Map<Key, Change> changes = new LinkedHashMap<>();
-    /// The values of `changes` in the order of their keys; empty until somebody asks.
+    /// Caches the values of `changes` in key order; empty until requested, and after each change.
     private Optional<List<Change>> sortedChanges = Optional.empty();
     private View view;
-    /// Changes that `view` lacks. Many at once cost less than each by itself, so they wait for the next reader.
+    /// The changes not yet applied to `view`. Applying many changes at once is cheaper, so the work is deferred
+    /// until the next read.
     private final List<Change> pending = new ArrayList<>();
 
+    /// Creates an empty draft on top of `base`, whose changes get the timestamp `at`.
     public Draft(View base, Instant at) {
         this.base = base;
         this.view = base;
         this.at = at;
     }
 
-    /// The state at the beginning of the turn.
+    /// Returns the cluster state without any of this draft's changes.
     public View base() {
         return base;
     }
 
-    /// The state with all changes so far. Its version and its objects' versions differ from those after the
-    /// commit.
+    /// Returns the cluster state with all changes so far. The versions of the state and of the objects differ from
+    /// the versions after the commit.
     public View view() {
         if (!pending.isEmpty()) {
             view = view.after(pending, at);
@@ -52,18 +56,23 @@ public final class Draft {
         return view;
     }
 
+    /// Returns the timestamp that all changes of this draft get.
     public Instant at() {
         return at;
     }
 
+    /// Records the creation or replacement of an object.
     public void put(Stored<?> object) {
         add(new Change.Put(object));
     }
 
+    /// Records the deletion of an object.
     public <T extends Stored<T>> void delete(Kind<T> kind, Id<T> id) {
         add(new Change.Delete(kind.name(), id.value()));
     }
 
+    /// Records a change, replacing any earlier change of the same object. Deleting an object created in this draft
+    /// cancels the creation.
     public void add(Change change) {
         switch (change) {
             case Change.Put(Stored<?> object) ->
@@ -80,18 +89,20 @@ public final class Draft {
         sortedChanges = Optional.empty();
     }
 
-    /// Takes over the changes of a draft that began with this one's present view, without applying them again.
+    /// Merges the changes of a trial draft that started from this draft's current view, reusing the trial's view
+    /// instead of applying the changes again.
     public void adopt(Draft trial) {
         trial.changes().forEach(this::add);
         pending.clear();
         view = trial.view();
     }
 
+    /// Returns whether this draft creates, replaces or deletes the object.
     public boolean hasChangeFor(Stored<?> object) {
         return changes.containsKey(new Key(Kind.of(object).name(), object.id().value()));
     }
 
-    /// In the order of their kinds' names, then of their ids.
+    /// Returns the net changes, sorted by kind name and then by id.
     public List<Change> changes() {
         if (sortedChanges.isEmpty()) {
             sortedChanges = Optional.of(changes.entrySet().stream()
@@ -102,14 +113,17 @@ public final class Draft {
         return sortedChanges.get();
     }
 
+    /// Returns whether the draft has no changes to commit.
     public boolean isEmpty() {
         return changes.isEmpty();
     }
 
+    /// Returns the number of objects that the draft changes.
     public int size() {
         return changes.size();
     }
 
+    /// Returns the draft's changes as a batch for the Raft log.
     public Batch batch() {
         return new Batch(at, changes());
     }

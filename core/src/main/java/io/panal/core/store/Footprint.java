@@ -1,13 +1,13 @@
 package io.panal.core.store;
 
-/// What objects cost the daemons: an estimate of their heap, and of the work of a pass over them.
+/// An estimate of the heap that a set of objects takes in the daemons, and of the work of a pass over the objects.
 ///
-/// @param requestedBytes the heap that follows from what users have asked for: specs, tasks, secrets and configs
-/// @param retainedBytes the heap of what the swarm keeps beside that: previous specs, revisions and volumes
-/// @param historyBytes the heap of a stack's recorded releases
-/// @param values the `HeapSize.values` of specs, and the distinct placeholders of templates
-/// @param templateBytes what templates become for all tasks of services with a fixed number of tasks
-/// @param templateBytesPerNode the same for global services, on each node
+/// @param requestedBytes the heap for the specs, tasks, secrets and configs that users have requested
+/// @param retainedBytes the heap for the previous specs, revisions and volumes that the swarm also keeps
+/// @param historyBytes the heap for a stack's recorded releases
+/// @param values the `HeapSize.values` of specs, plus the distinct placeholders of templates
+/// @param templateBytes the expanded size of templates for all tasks of services with a fixed task count
+/// @param templateBytesPerNode the expanded size of templates for global services, on each node
 public record Footprint(
         long requestedBytes,
         long retainedBytes,
@@ -17,10 +17,12 @@ public record Footprint(
         long templateBytesPerNode) {
     public static final Footprint NONE = new Footprint(0, 0, 0, 0, 0, 0);
 
+    /// Creates the footprint of an object that a user has requested, such as a spec or a secret.
     static Footprint ofRequested(long bytes, long values) {
         return new Footprint(bytes, 0, 0, values, 0, 0);
     }
 
+    /// Creates the footprint of an object that the swarm keeps in addition, such as a previous spec.
     static Footprint ofRetained(long bytes) {
         return new Footprint(0, bytes, 0, 0, 0, 0);
     }
@@ -29,17 +31,19 @@ public record Footprint(
         return new Footprint(0, 0, bytes, 0, 0, 0);
     }
 
-    /// Returns the heap of all objects but the history, which the leader trims by itself.
+    /// Returns the heap of all objects except the stack history, which the leader trims automatically.
     public long objectBytes() {
         return requestedBytes + retainedBytes;
     }
 
-    /// Returns what all templates become in a swarm of so many nodes.
+    /// Returns the total expanded size of all templates in a swarm of `nodes` nodes.
     public long templateBytesOn(int nodes) {
         return templateBytes + templateBytesPerNode * nodes;
     }
 
-    /// @param sign 1 adds the other footprint, -1 subtracts it
+    /// Returns the component-wise sum or difference of two footprints.
+    ///
+    /// @param sign the factor for `other`: 1 to add, -1 to subtract
     Footprint add(Footprint other, int sign) {
         return new Footprint(
                 requestedBytes + sign * other.requestedBytes,

@@ -25,46 +25,55 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
-/// The [Footprint] of each object, of each stack and of the swarm. Immutable.
+/// Tracks the estimated heap usage ([Footprint]) of each object, of each stack and of the swarm. Immutable.
 ///
-/// An object is measured when it changes, so that an admission reads sums and never measures other objects. A
-/// deployer's objects also count for their copies on a node, because that node may be the manager itself.
+/// Each object is measured when changed, so that admission control only reads totals. The objects of a deployer (a
+/// non-admin user) are also charged for the copies on a node, because that node may be the manager.
 public final class Footprints {
     static final Footprints NONE = new Footprints(PersistentStringMap.empty(), PersistentStringMap.empty(), Footprint.NONE);
 
-    /// The kinds that count. The size of each depends only on the kinds before it; tasks count with their service.
+    /// The kinds of objects that are measured, in dependency order: each size depends only on earlier kinds. Tasks
+    /// are charged to the service.
     private static final List<Kind<?>> MEASURED_KINDS =
             List.of(Kind.SECRET, Kind.CONFIG, Kind.NETWORK, Kind.VOLUME, Kind.SERVICE, Kind.REVISION);
 
-    /// An object's own record, with its entries in the indexes and in this class.
+    /// The estimated fixed heap cost of an object: the record, and the entries in the indexes and in this class.
     private static final int OBJECT_BYTES = 768;
-    /// A slot's tasks, including those of its history, with their orders.
+    /// The estimated heap cost of a replica slot: the current and historic tasks, and the orders for the tasks.
     private static final int SLOT_BYTES = 4096;
-    /// A slot's addresses in one network, or its claims on one volume.
+    /// The estimated heap cost of a replica slot for each network (addresses) and each volume (claims).
     private static final int SLOT_LINK_BYTES = 256;
-    /// A pinned volume's state, with its orders.
+    /// The estimated heap cost of a pinned volume's state and orders.
     private static final int VOLUME_BYTES = 2048;
-    /// What a node gets exists in the leader, in the message and in the node.
+    /// The number of copies of any data sent to a node: in the leader, in the message and in the node.
     private static final int COPIES_IN_TRANSIT = 3;
-    /// Each container has a copy of its spec. One node is expected to run at most so many tasks of a service.
+    /// The assumed maximum of a service's tasks on a single node. Caps the charge for the spec, of which each
+    /// container has a copy.
     private static final int TASKS_OF_NODE_MAX = 100;
 
-    /// The least that the name of a spec's image counts for, together with its copy in a label.
+    /// The minimum charge for a spec's image reference together with the copy in a label.
     private static final int IMAGE_NAMES_BYTES = 400;
 
     private final PersistentStringMap<Entry> byObject;
     private final PersistentStringMap<Footprint> byStack;
     private final Footprint total;
 
+    /// The cached heap measurement of an object.
     private sealed interface Entry {
+        /// Returns the name of the stack that is charged for the object; empty for an object outside any
+        /// stack.
         String stack();
 
+        /// Returns the object's estimated heap usage.
         Footprint footprint();
     }
 
+    /// A measurement with no details beyond the footprint, for a service, network, volume or history entry.
     private record PlainEntry(String stack, Footprint footprint) implements Entry {}
 
-    /// @param readers the deployers' revisions whose tasks get the file
+    /// The heap measurement of a secret or config.
+    ///
+    /// @param readers the number of non-admin users' revisions whose tasks get the file
     private record FileEntry(
             String stack, HeapSize metadata, int dataBytes, Optional<TemplateOutline> outline, int readers)
             implements Entry {
@@ -75,7 +84,10 @@ public final class Footprints {
         }
     }
 
-    /// @param isOnNodes whether the revision is a deployer's, and its service wants tasks
+    /// The heap measurement of a service revision.
+    ///
+    /// @param isOnNodes whether the copies on nodes are charged, because the revision belongs to a non-admin
+    ///     user's service with desired tasks
     private record RevisionEntry(String stack, long specBytes, TaskFileSizes files, boolean isOnNodes)
             implements Entry {
         @Override
@@ -90,21 +102,24 @@ public final class Footprints {
         this.total = total;
     }
 
-    /// Measures all objects of a view, after a snapshot was read.
+    /// Measures all objects of a cluster state from scratch, after a snapshot was loaded.
     static Footprints measure(View view) {
         List<Change> all = new ArrayList<>();
         MEASURED_KINDS.forEach(kind -> view.table(kind).all().forEach(object -> all.add(new Change.Put(object))));
         return NONE.after(all, View.EMPTY, view);
     }
 
+    /// Returns the estimated heap usage of all measured objects in the swarm.
     public Footprint total() {
         return total;
     }
 
+    /// Returns the estimated heap usage of a stack's objects; zero for an unknown stack.
     public Footprint ofStack(String stack) {
         return byStack.find(stack).orElse(Footprint.NONE);
     }
 
+    /// Returns the estimated heap usage of a stored object; zero if the object is not measured.
     public Footprint of(Stored<?> object) {
         return byObject.find(keyOf(object)).map(Entry::footprint).orElse(Footprint.NONE);
     }
@@ -114,7 +129,8 @@ public final class Footprints {
         return findRevision(revision).map(RevisionEntry::files).orElse(TaskFileSizes.NONE);
     }
 
-    /// Returns the heap that a revision takes in a node's orders, without its files.
+    /// Returns the heap that a revision takes in a node's orders, without secrets and configs; 0 for an unknown
+    /// revision.
     public long specBytesOf(Id<Revision> revision) {
         return findRevision(revision).map(RevisionEntry::specBytes).orElse(0L);
     }
@@ -123,12 +139,12 @@ public final class Footprints {
         return castEntry(RevisionEntry.class, byObject.find(keyOf(Kind.REVISION, id.value())));
     }
 
-    /// Returns the outline of a secret or config; empty if it is no template.
+    /// Returns the cached placeholder summary of a secret or config; empty unless the file is a template.
     public Optional<TemplateOutline> findOutline(Stored<?> file) {
         return castEntry(FileEntry.class, byObject.find(keyOf(file))).flatMap(FileEntry::outline);
     }
 
-    /// Returns what a spec's templates become for all its tasks: those of its files, and those of its mounts.
+    /// Returns the expanded size, in bytes, of the templates in a spec's files and mounts, for all tasks together.
     public static long measureTemplates(ServiceSpec spec, TaskFileSizes files, int nodes) {
         long mountBytes = 0;
         boolean hasSlots = false;
@@ -143,7 +159,9 @@ public final class Footprints {
         return tasks * files.templateBytes() + (hasSlots ? tasks : 1) * mountBytes;
     }
 
-    /// A template with conditions may grow for one slot only, so its limit counts, not a sample.
+    /// Returns the maximum expanded length of a mount's template; 0 for plain text.
+    ///
+    /// Uses the limit rather than a sample, because a template with conditions may grow for a single slot only.
     private static int measureGrowth(String text) {
         return text.contains("{{") ? text.length() + VolumeUse.GROWTH_MAX : 0;
     }
@@ -160,7 +178,8 @@ public final class Footprints {
         return entry.filter(type::isInstance).map(type::cast);
     }
 
-    /// Measures a spec so that all usual names of images count the same: a full stack must take a new tag or digest.
+    /// Measures a spec with a flat charge for image references of normal length, so that a stack at the quota can
+    /// still change a tag or digest.
     private static HeapSize measureWithAnyImage(ServiceSpec spec) {
         HeapSize size = spec.measure();
         int names = spec.taskTemplate().image().length()
@@ -185,6 +204,7 @@ public final class Footprints {
         return editor.changed.isEmpty() ? this : editor.measureChanges();
     }
 
+    /// Measures the objects that a batch changes, and builds the updated totals.
     private final class Editor {
         private final View previous;
         private final View view;
@@ -227,6 +247,8 @@ public final class Footprints {
             }
         }
 
+        /// Adds (`sign` 1) or subtracts (-1) an entry in the totals of the stack and the swarm, and updates
+        /// the reader counts of a revision's files.
         private void adjustTotals(Entry entry, int sign) {
             Footprint footprint = entry.footprint();
             newTotal = newTotal.add(footprint, sign);
@@ -300,7 +322,8 @@ public final class Footprints {
                     file -> castEntry(FileEntry.class, find(keyOf(file))).flatMap(FileEntry::outline));
         }
 
-        /// Most changes of a service concern only its status.
+        /// Returns whether a service's previous measurement is still valid. Most changes of a service affect
+        /// only the status.
         private boolean hasSameFootprint(Service service) {
             return previous.services()
                     .find(service.id())
@@ -372,6 +395,8 @@ public final class Footprints {
                     service.filter(Editor::isOnNodes).isPresent());
         }
 
+        /// Returns whether a service is charged for copies on nodes, which applies to a non-admin user's
+        /// service with desired tasks.
         private static boolean isOnNodes(Service service) {
             return service.isConfined() && service.spec().peakTasks(1) > 0;
         }

@@ -30,7 +30,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// The indexes of each kind of object, besides the index by id.
+/// Defines the secondary indexes of the cluster state, for each kind of object.
 final class Indexes {
     static final String BY_SERVICE = "service";
     static final String BY_NODE = "node";
@@ -42,26 +42,31 @@ final class Indexes {
     static final String BY_STACK = "stack";
     static final String BY_TRANSFER = "transfer";
 
-    /// The host names of a service's routes, and [#ANY_HOST] if it asks for any.
+    /// The index of services by the host names of the routes. Every service that requests a route is also listed
+    /// under [#ANY_HOST].
     static final String BY_HOST = "host";
 
     static final String ANY_HOST = "*";
-    /// The names of each [RouteLink].
+    /// The index of services by the names of each [RouteLink] kind.
     static final String BY_LINK = "link";
-    /// The names of the services whose updates restart a service.
+    /// The index of services by the names of the dependencies whose updates restart the service.
     static final String BY_RESTART_TRIGGER = "followed";
-    /// The names of the secrets that a label of a service or volume may mean, also after a rollback.
+    /// The index of services and volumes by the secret names that a label may refer to, including after a
+    /// rollback.
     static final String BY_SECRET_NAME = "secret name";
 
+    /// The index, by revision, of the tasks that have failed on a node.
     static final String BY_FAILURE = "failure";
-    /// The revisions of tasks that have found no address, and of those that have found no node.
+    /// The index, by revision, of the tasks for which no address could be allocated.
     static final String BY_UNADDRESSED = "unaddressed";
 
+    /// The index, by revision, of the tasks for which the scheduler has found no suitable node.
     static final String BY_UNPLACED = "unplaced";
-    /// Contains only the few objects with a certain property, such as tasks without a node, under one key for each
-    /// property.
+    /// A sparse index with a key for each notable property, which lists only the few objects with that property,
+    /// such as tasks without a node.
     static final String BY_PROPERTY = "standing";
 
+    /// The index key of the tasks that await allocation or scheduling.
     static final String WAITING = "waiting";
     static final String GLOBAL_MODE = "everywhere";
     static final String SCALING = "scaling";
@@ -74,13 +79,13 @@ final class Indexes {
     static final String MONITORED_RELEASE = "open";
     static final String WITH_MANAGER_ADDRESS = "enlisted";
 
-    /// Keeps the tasks of a slot next to each other.
+    /// Orders a service's tasks by slot, so that the tasks of a slot are adjacent in the index.
     private static final PersistentSortedSet.Order<Task> SLOT_ORDER =
             new PersistentSortedSet.Order<>(task -> (long) task.origin().slot(), Indexes::compareBySlot);
 
     private Indexes() {}
 
-    /// Empty tables, in the order of [Kind#ALL].
+    /// Creates an empty table with the secondary indexes for each kind of object, in the order of [Kind#ALL].
     static List<Table<?>> emptyTables() {
         Map<String, Table<?>> tables = new TreeMap<>();
 
@@ -198,7 +203,7 @@ final class Indexes {
         return stack == null ? List.of() : List.of(stack);
     }
 
-    /// The node to which a task of a global service is bound; empty for all others.
+    /// Returns the id of the node to which a task of a global service is bound; an empty string for other tasks.
     private static String globalNodeId(Task task) {
         return task.isGlobal() ? task.nodeId().map(Id::value).orElse("") : "";
     }
@@ -209,9 +214,9 @@ final class Indexes {
         return byNode != 0 ? byNode : one.id().compareTo(other.id());
     }
 
-    /// The position of a slot's tasks in the index.
+    /// Returns the range of a slot's tasks within a service's entry of the task index.
     ///
-    /// @param node the node's id for a global service; empty for all others
+    /// @param node the node's id for a global service; empty for other services
     static PersistentSortedSet.KeyRange<Task> slotRange(int slot, String node) {
         return new PersistentSortedSet.KeyRange<>(
                 slot, slot, task -> task.isGlobal() ? globalNodeId(task).compareTo(node) : 0);
@@ -261,14 +266,16 @@ final class Indexes {
                         .toList();
     }
 
-    /// The revision of a task that failed on its node.
+    /// Returns the task's revision id as the index key if the task has failed or was rejected on a node; no key
+    /// otherwise.
     private static List<String> failureKeys(Task task) {
         boolean hasFailed =
                 task.status().state() == TaskState.FAILED || task.status().state() == TaskState.REJECTED;
         return revisionKeyIf(hasFailed && task.nodeId().isPresent(), task);
     }
 
-    /// The networks in the service's spec, by id or name, and those in which it has a virtual address.
+    /// Returns the index keys of a service's networks: the ids or names in the spec, the networks with a virtual
+    /// IP, and `ingress` if the service is published.
     private static List<String> networkKeys(Service service) {
         Stream<String> named = service.spec().desiredNetworks().stream().map(TaskSpec.NetworkTarget::target);
         Stream<String> allocated = service.endpoint().virtualIps().stream()

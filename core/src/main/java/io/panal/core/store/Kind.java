@@ -17,7 +17,7 @@ import io.panal.core.model.UserAuthority;
 import io.panal.core.model.Volume;
 import java.util.List;
 
-/// A kind of object: its name in stored data, and its class.
+/// A kind of object in the cluster state, with the name used in stored data and the Java class.
 public record Kind<T extends Stored<T>>(String name, Class<T> type) {
     public static final Kind<Cluster> CLUSTER = new Kind<>("cluster", Cluster.class);
     public static final Kind<Node> NODE = new Kind<>("node", Node.class);
@@ -35,7 +35,7 @@ public record Kind<T extends Stored<T>>(String name, Class<T> type) {
     public static final Kind<User> USER = new Kind<>("user", User.class);
     public static final Kind<UserAuthority> USER_CA = new Kind<>("user authority", UserAuthority.class);
 
-    /// All kinds, in the order in which snapshots contain them.
+    /// All kinds of objects, in the order of appearance in snapshots.
     public static final List<Kind<?>> ALL = List.of(
             CLUSTER,
             NODE,
@@ -52,7 +52,7 @@ public record Kind<T extends Stored<T>>(String name, Class<T> type) {
             USER,
             USER_CA);
 
-    /// This kind's place in [#ALL].
+    /// Returns this kind's index in [#ALL].
     int position() {
         int position = 0;
         while (ALL.get(position).type != type) {
@@ -61,6 +61,9 @@ public record Kind<T extends Stored<T>>(String name, Class<T> type) {
         return position;
     }
 
+    /// Returns the kind with this stored name.
+    ///
+    /// @throws IllegalStateException if the name is unknown
     public static Kind<?> of(String name) {
         for (Kind<?> kind : ALL) {
             if (kind.name.equals(name)) {
@@ -70,6 +73,7 @@ public record Kind<T extends Stored<T>>(String name, Class<T> type) {
         throw new IllegalStateException("no kind is called " + name);
     }
 
+    /// Returns the kind that corresponds to a stored object's class.
     public static Kind<?> of(Stored<?> object) {
         return switch (object) {
             case Task _ -> TASK;

@@ -5,12 +5,12 @@ import io.panal.core.model.Node;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
-/// The tasks on a node that have not ended, and the resources reserved by them.
+/// The task count of a node, and the resources reserved by the node's tasks that have not ended.
 ///
 /// @param tasks the number of tasks that should run
-/// @param nanoCpus reserved by all tasks that have not ended, like the following; billionths of a core
-/// @param generic amounts of other resources by kind
-/// @param ports how many tasks use each port of the host, as in [Reservation#ports]
+/// @param nanoCpus the reserved CPU, in billionths of a core
+/// @param generic the reserved amounts of generic resources, by kind
+/// @param ports the number of tasks that use each host port, keyed as in [Reservation#ports]
 public record Load(
         Id<Node> node,
         int tasks,
@@ -26,8 +26,10 @@ public record Load(
         return tasks == 0 && nanoCpus == 0 && memoryBytes == 0 && generic.isEmpty() && ports.isEmpty();
     }
 
-    /// @param sign 1 if a task is added, -1 if one is removed
-    /// @param taskDelta change in the number of tasks that should run
+    /// Returns the load after adding or removing a task with the reservation `reserved`.
+    ///
+    /// @param sign the direction: 1 if a task is added, -1 if a task is removed
+    /// @param taskDelta the change in the number of tasks that should run
     public Load adjust(Reservation reserved, int sign, int taskDelta) {
         PMap<String, Long> newGeneric = generic;
         for (var resource : reserved.generic().entrySet()) {

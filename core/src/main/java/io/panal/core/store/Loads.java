@@ -12,17 +12,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The load of each node: how many tasks of which services it has, and what they reserve. Immutable.
+/// Tracks the number of tasks per service and the reserved resources on each node, for the scheduler. Immutable.
 public final class Loads implements DerivedIndex<Loads> {
-    /// The tasks of a service on a node.
+    /// The number of a service's tasks on a node.
     ///
     /// @param tasks the number of tasks that should run and have not ended
     public record Share(Id<Node> node, int tasks) {}
 
-    /// The tasks of a revision.
+    /// The reference count of a revision, with the resources that each task of the revision reserves.
     ///
-    /// @param tasks the number of tasks created from it, including ended ones
-    /// @param isStored whether the state contains the revision; a batch may delete it before its last task
+    /// @param tasks the number of tasks of the revision, including ended tasks
+    /// @param isStored whether the state contains the revision, which a batch may delete before the last task
     private record RevisionUsage(Reservation reserved, int tasks, boolean isStored) {
         static final RevisionUsage NONE = new RevisionUsage(Reservation.NOTHING, 0, false);
 
@@ -30,8 +30,8 @@ public final class Loads implements DerivedIndex<Loads> {
             return new RevisionUsage(reserved, tasks + delta, isStored);
         }
 
-        /// While the revision has tasks, the reservation stays the same, so that tasks release exactly what they
-        /// reserved.
+        /// Returns the usage after the revision was added to the state. While the revision has tasks, the
+        /// reservation stays the same, so that tasks release exactly the reserved amounts.
         RevisionUsage withRevisionStored(Revision revision) {
             return new RevisionUsage(tasks == 0 ? Reservation.of(revision) : reserved, tasks, true);
         }
@@ -41,7 +41,7 @@ public final class Loads implements DerivedIndex<Loads> {
         }
     }
 
-    /// A task's share in its node's load.
+    /// A task's contribution to the load of a node, from assignment until the task ends.
     private record Contribution(Id<Node> node, boolean isDesired) {
         static Optional<Contribution> of(Task task) {
             return task.isAssigned() && !task.isEnded()
@@ -69,13 +69,13 @@ public final class Loads implements DerivedIndex<Loads> {
 
     static final Loads NONE = new Loads(PersistentStringMap.empty(), PersistentStringMap.empty(), PersistentSortedSet.empty(BY_TASKS), PersistentStringMap.empty());
 
-    /// The uses, by revision.
+    /// The task count and reservation of each revision, by revision id.
     private final PersistentStringMap<RevisionUsage> usageByRevision;
-    /// Only nodes that have tasks.
+    /// The load of each node that has tasks, by node id.
     private final PersistentStringMap<Load> loadByNode;
-    /// Only nodes that the state contains.
+    /// The loads of exactly the nodes in the cluster state, sorted by task count.
     private final PersistentSortedSet<Load> ranking;
-    /// The shares, by service.
+    /// The per-node task counts of each service, by service id.
     private final PersistentStringMap<PersistentSortedSet<Share>> sharesByService;
 
     private Loads(PersistentStringMap<RevisionUsage> uses, PersistentStringMap<Load> nodes, PersistentSortedSet<Load> ranking, PersistentStringMap<PersistentSortedSet<Share>> shares) {
@@ -85,21 +85,22 @@ public final class Loads implements DerivedIndex<Loads> {
         this.sharesByService = shares;
     }
 
+    /// Returns a node's task count and reserved resources; zero for a node without tasks.
     public Load of(Id<Node> node) {
         return loadByNode.find(node.value()).orElseGet(() -> Load.none(node));
     }
 
-    /// All nodes of the state, those with the fewest tasks first; equal ones in the order of their ids.
+    /// Returns the loads of all nodes in the cluster state, sorted by ascending task count and then by node id.
     public Collection<Load> ranking() {
         return ranking.all();
     }
 
-    /// The nodes on which a service has tasks, in the order of their ids.
+    /// Returns a service's task count on each node that has any, sorted by node id.
     public Collection<Share> shares(Id<Service> service) {
         return sharesOf(service).all();
     }
 
-    /// How many tasks of a service are on a node.
+    /// Returns the number of a service's tasks on a node that should run and have not ended.
     public int taskCount(Id<Service> service, Id<Node> node) {
         return tasksOn(node, sharesOf(service));
     }
@@ -112,7 +113,7 @@ public final class Loads implements DerivedIndex<Loads> {
         return sharesByService.find(service.value()).orElse(NO_SHARES);
     }
 
-    /// Whether the state contains a task of this revision, even an ended one.
+    /// Returns whether the cluster state contains any task of this revision, even an ended task.
     public boolean isUsed(Id<Revision> revision) {
         return useOf(revision).tasks() > 0;
     }
@@ -145,14 +146,15 @@ public final class Loads implements DerivedIndex<Loads> {
         return next.build();
     }
 
-    /// Sums up changes, so that each node and service is stored once for all of its tasks.
+    /// Accumulates the load changes of a batch, so that each node and service is updated once for all tasks.
     private final class Changes {
         private final Map<String, RevisionUsage> changedUsages = new LinkedHashMap<>();
         private final Map<String, Load> changedLoads = new LinkedHashMap<>();
         private final PersistentSortedSet.Editor<Load> rankingEditor = ranking.edit();
-        /// By service: how many more tasks each node has.
+        /// The change in each node's task count, by service id.
         private final Map<String, TaskDeltas> deltasByService = new LinkedHashMap<>();
 
+        /// The change in the number of a service's tasks on each node.
         private record TaskDeltas(Id<Service> service, Map<Id<Node>, Integer> tasks) {}
 
         void onTaskChanged(Task task, Optional<Task> previous, Optional<Task> next) {
@@ -172,7 +174,9 @@ public final class Loads implements DerivedIndex<Loads> {
             }
         }
 
-        /// @param sign 1 if a task is added, -1 if one is removed
+        /// Adds a task to, or removes a task from, the node's load and the service's count on that node.
+        ///
+        /// @param sign the direction: 1 to add, -1 to remove
         private void adjustLoad(Id<Service> service, Contribution part, Reservation reserved, int sign) {
             Load known = changedLoads.get(part.node().value());
             Load load = known == null ? of(part.node()) : known;

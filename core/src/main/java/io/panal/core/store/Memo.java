@@ -6,29 +6,32 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// Keeps the results of costly queries for one [View], which never changes. Thread-safe.
+/// Caches the results of expensive queries for an immutable [View]. Thread-safe.
 ///
-/// Much code asks each volume for its group. Without this memo, that costs the square of the group's size.
+/// For example, much code looks up the group of each volume. Without the cache, the cost would be quadratic in the
+/// group's size.
 public final class Memo {
-    /// Names a query with its arguments. Implementations are records.
+    /// A cache key that identifies a query with the arguments. Implementations are records.
     ///
-    /// @param <V> the immutable result
+    /// @param <V> the type of the immutable result
     public interface Key<V> {}
 
     private final Map<Key<?>, Object> results = Collections.synchronizedMap(new LinkedHashMap<>());
 
     Memo() {}
 
+    /// Returns the cached result of a query; empty if not computed yet.
     @SuppressWarnings("unchecked") // put takes only a result of the key's type
     public <V> Optional<V> find(Key<V> key) {
         return Optional.ofNullable((V) results.get(key));
     }
 
+    /// Caches the result of a query, replacing any earlier result.
     public <V> void put(Key<V> key, V result) {
         results.put(key, result);
     }
 
-    /// Returns the kept result, or computes and keeps it. Two threads may both compute it.
+    /// Returns the cached result, or computes and caches the result. Two threads may both run the query.
     public <V> V get(Key<V> key, Supplier<V> query) {
         return find(key).orElseGet(() -> {
             V result = query.get();

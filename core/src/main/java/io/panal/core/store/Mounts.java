@@ -17,20 +17,25 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The named local volumes that the services' slots mount, in both directions. Immutable.
+/// A two-way index between the replica slots of services and the named local volumes that the slots mount.
+/// Immutable.
 ///
-/// A name can be a template, so only this index can tell which slot has a volume without filling in all of them.
+/// Volume names can be templates, so without this index, finding a volume's slot would require expanding the names
+/// of all slots.
 public final class Mounts implements DerivedIndex<Mounts> {
     static final Mounts NONE = new Mounts(PersistentStringMap.empty(), PersistentStringMap.empty());
 
-    /// A service's slots that mount one volume.
+    /// A service that mounts a volume, with the mounting slots.
     ///
-    /// @param slots the slots in their order, from 1; only the first if all slots mount the same
+    /// @param slots the slot numbers in ascending order, from 1; only the first if all slots mount the same
+    ///     volumes
     /// @param uses the mounts of the volume in these slots
     public record User(Id<Service> service, List<Integer> slots, List<VolumeUse> uses) {}
 
+    /// The volume mounts of all slots of a service.
+    ///
     /// @param hasTemplates whether a name or a label may differ from slot to slot
-    /// @param firstNames the volumes of the first slot
+    /// @param firstNames the volume names of the first slot
     private record Uses(List<List<VolumeUse>> bySlot, boolean hasTemplates, Set<String> firstNames) {}
 
     private final PersistentStringMap<Uses> byService;
@@ -41,12 +46,14 @@ public final class Mounts implements DerivedIndex<Mounts> {
         this.byVolume = byVolume;
     }
 
-    /// As [VolumeUse#bySlot]; empty for a service without such volumes.
+    /// Returns the volume mounts of each slot of a service, as cached from [VolumeUse#bySlot]; empty for a service
+    /// without named local volumes.
     public List<List<VolumeUse>> bySlot(Id<Service> service) {
         return byService.find(service.value()).map(Uses::bySlot).orElse(List.of());
     }
 
-    /// Returns whether the service has such volumes, and the one list of [#bySlot] holds for each of its tasks.
+    /// Returns whether the service mounts named local volumes without templates, so that the single list from
+    /// [#bySlot] applies to every task.
     public boolean isSameForAllSlots(Id<Service> service) {
         return byService
                 .find(service.value())
@@ -54,12 +61,12 @@ public final class Mounts implements DerivedIndex<Mounts> {
                 .isPresent();
     }
 
-    /// The volumes of all slots of a service; a name may come several times.
+    /// Returns the volume names of all slots of a service, possibly with duplicates.
     public Stream<String> namesOf(Id<Service> service) {
         return bySlot(service).stream().flatMap(List::stream).map(VolumeUse::name);
     }
 
-    /// Returns the volumes of a service's first slot.
+    /// Returns the names of the volumes that a service's first slot mounts.
     public Set<String> firstSlotNames(Id<Service> service) {
         return byService
                 .find(service.value())
@@ -68,7 +75,7 @@ public final class Mounts implements DerivedIndex<Mounts> {
                 .orElse(Set.of());
     }
 
-    /// The volume's users, in the order of the services' ids.
+    /// Returns the services that mount a volume, sorted by service id.
     public List<User> usersOf(String volume) {
         return byVolume.find(volume).orElse(List.of());
     }
@@ -140,6 +147,8 @@ public final class Mounts implements DerivedIndex<Mounts> {
                 byVolume.with(users, Mounts::unlessEmpty));
     }
 
+    /// Returns a volume's mounting services with the entry for the service of `next` replaced, or removed if
+    /// `next` has no slots.
     private static List<User> replaceUser(List<User> known, User next) {
         List<User> all = new ArrayList<>(known);
         all.removeIf(user -> user.service().equals(next.service()));

@@ -2,17 +2,17 @@ package io.panal.core.store;
 
 import java.util.Optional;
 
-/// One object before and after a change; at least one of the two is present.
+/// An object's value before and after a change; at least one value is present.
 ///
-/// @param previous empty if the object is new
-/// @param next empty if the object was deleted
+/// @param previous the old value; empty if the object is new
+/// @param next the new value; empty if the object was deleted
 record ObjectChange<T>(Optional<T> previous, Optional<T> next) {
-    /// The object after the change, or before it if it was deleted.
+    /// Returns the object's new value, or the last value of a deleted object.
     T object() {
         return next.isPresent() ? next.get() : previous.orElseThrow();
     }
 
-    /// 1 if the object is new, -1 if it was deleted, otherwise 0.
+    /// Returns 1 if the object was created, -1 if deleted, and 0 if replaced.
     int countDelta() {
         return (next.isPresent() ? 1 : 0) - (previous.isPresent() ? 1 : 0);
     }

@@ -11,15 +11,15 @@ import java.util.Optional;
 import java.util.function.ToIntFunction;
 import java.util.function.ToLongFunction;
 
-/// A sorted set. Immutable; a changed copy shares the unchanged parts.
+/// An immutable sorted set, whose changed copies share the unchanged parts.
 ///
-/// It is a tree of small arrays: a million elements need at most five levels and 16 bytes each, a third of a
-/// binary tree's memory. Each element's sort number is stored next to it, so that a search reads few elements.
-/// An [Editor] makes many changes at once, and copies each array only once for all of them.
+/// The set is a B-tree of small arrays: a million elements need at most five levels and 16 bytes each, a third of
+/// a binary tree's memory. A numeric sort key is stored next to each element, so that a search reads few elements.
+/// An [Editor] applies many changes at once, and copies each array only once.
 final class PersistentSortedSet<E> {
-    /// Sorts elements first by a number, then by a complete comparison.
+    /// Orders elements first by a cheap numeric key, and then by a full comparison.
     ///
-    /// @param number never decreases from one element to the next
+    /// @param number the function for the numeric key, which must never decrease from an element to the next
     record Order<E>(ToLongFunction<? super E> number, Comparator<? super E> comparator) {
         KeyRange<E> rangeOf(E element) {
             long position = number.applyAsLong(element);
@@ -27,14 +27,14 @@ final class PersistentSortedSet<E> {
         }
     }
 
-    /// A range of elements.
+    /// A search range in the sorted set.
     ///
-    /// @param first the lowest number of an element in the range
-    /// @param side for an element with a number from first to last: negative if it is before the range, 0 if it is
-    ///     in the range, positive if it is after the range
+    /// @param first the lowest numeric key of an element in the range
+    /// @param side a function that locates an element whose key is from `first` to `last`: negative before the
+    ///     range, 0 inside, and positive after the range
     record KeyRange<E>(long first, long last, ToIntFunction<? super E> side) {}
 
-    /// Converts the first characters of a text to a number that sorts like the text.
+    /// Packs the first characters of a string into a number that sorts like the string.
     ///
     /// @param characters the number of characters, at most 9
     static long sortKey(String text, int characters) {
@@ -84,17 +84,18 @@ final class PersistentSortedSet<E> {
         return isEmpty() ? Optional.empty() : Optional.of(new RangeIterator(size() - 1, size()).next());
     }
 
-    /// All elements in a range.
+    /// Returns a view of the elements in a range, in sorted order.
     Collection<E> inRange(KeyRange<E> place) {
         return new Range(rank(place, 0), rank(place, 1));
     }
 
-    /// Begins a changed copy.
+    /// Returns an editor that collects changes for a new version of this set.
     Editor<E> edit() {
         return new Editor<>(this);
     }
 
-    /// Collects changes of a set. Of several changes of equal elements, the last one counts.
+    /// Collects insertions and removals to apply to a set in a single pass. Among changes of equal elements, the
+    /// last change wins.
     static final class Editor<E> {
         private final PersistentSortedSet<E> base;
         private final List<Edit<E>> edits = new ArrayList<>();
@@ -103,17 +104,17 @@ final class PersistentSortedSet<E> {
             this.base = base;
         }
 
-        /// Adds an element, or replaces the one that compares as equal.
+        /// Adds an element, or replaces the element that compares as equal.
         void put(E element) {
             edits.add(new Edit<>(element, base.order.rangeOf(element), true));
         }
 
-        /// Removes the element that compares as equal, if there is one.
+        /// Removes the element that compares as equal, if present.
         void remove(E element) {
             edits.add(new Edit<>(element, base.order.rangeOf(element), false));
         }
 
-        /// The set after all changes.
+        /// Applies the collected changes and returns the new set. The original set stays unchanged.
         PersistentSortedSet<E> build() {
             if (edits.isEmpty()) {
                 return base;
@@ -131,6 +132,7 @@ final class PersistentSortedSet<E> {
         }
     }
 
+    /// A pending insertion or removal of an element, ordered like the elements.
     private record Edit<E>(E element, KeyRange<E> place, boolean isPut) implements Comparable<Edit<E>> {
         @Override
         public int compareTo(Edit<E> other) {
@@ -139,7 +141,9 @@ final class PersistentSortedSet<E> {
         }
     }
 
-    /// @param edits sorted, and each for another element; those from `from` to before `to` belong to this branch
+    /// Returns a subtree with the edits from index `from` (inclusive) to `to` (exclusive) applied.
+    ///
+    /// @param edits the sorted edits, each for a different element
     /// @return a branch that may be too wide, or empty
     private Branch applyEdits(Branch branch, List<Edit<E>> edits, int from, int to) {
         if (branch.isLeaf()) {
@@ -198,21 +202,22 @@ final class PersistentSortedSet<E> {
         return (E) branch.elements()[at];
     }
 
-    /// The child that contains an element, or would contain it.
+    /// Returns the index of the child that contains, or would contain, the element searched for.
     ///
-    /// @param low no earlier child does
+    /// @param low the first child to consider
     private int childOf(Branch branch, KeyRange<E> place, int low) {
         int at = search(branch, place, low);
         return at >= 0 ? at : Math.max(0, ~at - 1);
     }
 
-    /// Finds one element among a branch's own, like [java.util.Arrays#binarySearch(long[], long)].
+    /// Searches the direct elements of a tree node, with a result like that of
+    /// [java.util.Arrays#binarySearch(long[], long)].
     ///
-    /// @param from no earlier position has it
+    /// @param from the first position to consider
     private int search(Branch branch, KeyRange<E> place, int from) {
         long[] numbers = branch.numbers();
         int low = from;
-        // The processor reads a short array faster in order than by bisection.
+        // The CPU scans a short array faster linearly than by binary search.
         while (low < numbers.length && numbers[low] < place.first()) {
             low++;
         }
@@ -232,9 +237,9 @@ final class PersistentSortedSet<E> {
         return ~low;
     }
 
-    /// How many elements of the set are before a range.
+    /// Returns the number of elements that precede a range.
     ///
-    /// @param inside 0, or 1 to count those in the range too
+    /// @param inside the value 1 to also count the elements in the range, and otherwise 0
     private int rank(KeyRange<E> place, int inside) {
         KeyRange<E> edge =
                 new KeyRange<>(place.first(), place.last(), element -> place.side().applyAsInt(element) < inside ? -1 : 1);
@@ -248,6 +253,7 @@ final class PersistentSortedSet<E> {
         return rank + ~search(branch, edge, 0);
     }
 
+    /// A read-only view of the set's elements from position `from` (inclusive) to `to` (exclusive).
     private final class Range extends AbstractCollection<E> {
         private final int from;
         private final int to;
@@ -268,6 +274,7 @@ final class PersistentSortedSet<E> {
         }
     }
 
+    /// Iterates over the elements between two positions, leaf by leaf.
     private final class RangeIterator implements Iterator<E> {
         private int next;
         private final int end;

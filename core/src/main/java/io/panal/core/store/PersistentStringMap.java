@@ -5,8 +5,10 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// A map from texts to values. Immutable; like [PersistentSortedSet], it makes many changes at once.
+/// An immutable map with string keys. Like [PersistentSortedSet], the map applies many changes in a single pass
+/// and shares unchanged parts between versions.
 final class PersistentStringMap<V> {
+    /// A key and value of the map, ordered by the key's hash.
     private record Entry<V>(String key, V value) {}
 
     private final PersistentSortedSet<Entry<V>> entries;
@@ -30,14 +32,14 @@ final class PersistentStringMap<V> {
                 .map(Entry::value);
     }
 
-    /// The keys, in an order that depends only on the keys.
+    /// Returns the keys in a deterministic order that is independent of the order of insertion.
     Stream<String> keys() {
         return entries.all().stream().map(Entry::key);
     }
 
-    /// Returns the map with other values for some keys.
+    /// Returns a map in which each key of `changes` is set or removed.
     ///
-    /// @param value gives the new value; empty removes the key
+    /// @param value a function from a change to the new value; an empty result removes the key
     <C> PersistentStringMap<V> with(Map<String, C> changes, Function<C, Optional<V>> value) {
         if (changes.isEmpty()) {
             return this;

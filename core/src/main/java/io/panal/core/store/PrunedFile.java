@@ -12,11 +12,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// A secret or config as a stack's history keeps it after a deployment has pruned it.
+/// A secret or config that a deployment has pruned, and that the stack's history keeps for rollbacks.
 ///
-/// @param data the content, in base 64
+/// @param data the content in Base64
 public record PrunedFile(Stored<?> object, String name, Map<String, String> labels, String data) {
-    /// Returns empty for an object that is neither a secret nor a config.
+    /// Wraps a secret or config; returns empty for any other object.
     public static Optional<PrunedFile> of(Stored<?> object) {
         return switch (object) {
             case Secret secret ->
@@ -46,12 +46,13 @@ public record PrunedFile(Stored<?> object, String name, Map<String, String> labe
                 .map(entry -> ((StackRecord.Pruned) entry.content()).object());
     }
 
+    /// Returns the name of the stack that the file belongs to; empty if there is no stack label.
     public String stack() {
         return labels.getOrDefault(Deployment.STACK, "");
     }
 
-    /// Returns the entries of its stack's history from which a rollback could bring back this name or this
-    /// version.
+    /// Returns the ids of the stack's history entries from which a rollback could restore a file with this name or
+    /// this version.
     public Stream<Id<Revision>> copies(View view) {
         var history = new StackHistory(stack(), view);
         return prunedObjectsWithPrefix(history.idOfPruned("").value(), view)
@@ -61,7 +62,8 @@ public record PrunedFile(Stored<?> object, String name, Map<String, String> labe
                 .map(kept -> history.idOfPruned(kept.object.id().value()));
     }
 
-    /// A rollback gives a file another name if a later version has taken its own.
+    /// Returns whether both files have the same content and the same name within the stack. The object names may
+    /// differ, because a rollback renames a file whose name a later version has taken.
     private boolean isSameVersion(PrunedFile other) {
         return nameInStack().equals(other.nameInStack()) && data.equals(other.data);
     }

@@ -4,18 +4,18 @@ import io.panal.core.model.Id;
 import java.util.List;
 import org.pcollections.OrderedPSet;
 
-/// The ids of the objects that users removed last. Immutable.
+/// The ids of the most recently removed services, networks, secrets and configs (tombstones). Immutable.
 ///
-/// A late or repeated request to create an object may arrive after the object was created and removed. This list
-/// shows that the request was already carried out.
+/// A late or retried create request may arrive after the object was created and removed. These ids show that the
+/// request was already executed.
 final class RecentlyRemovedIds {
-    /// Far more than users remove while a request can still arrive.
+    /// Limits the remembered ids, to far more than users remove while a late request can still arrive.
     static final int IDS_MAX = 1_000;
 
     static final RecentlyRemovedIds NONE = new RecentlyRemovedIds(OrderedPSet.empty());
     private static final List<Kind<?>> KINDS = List.of(Kind.SERVICE, Kind.NETWORK, Kind.SECRET, Kind.CONFIG);
 
-    /// The latest id is the last one.
+    /// The ids in order of removal, oldest first.
     private final OrderedPSet<String> ids;
 
     private RecentlyRemovedIds(OrderedPSet<String> ids) {

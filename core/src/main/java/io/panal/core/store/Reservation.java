@@ -10,12 +10,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// The resources of a node that a task reserves until it has ended.
+/// The node resources that a task reserves until the task has ended.
 ///
-/// @param nanoCpus billionths of a core; 0 reserves nothing
-/// @param memoryBytes 0 reserves nothing
-/// @param generic amounts of other resources by kind
-/// @param ports fixed ports of the host: `tcp80`. A port on one address has two entries, `tcp80@127.0.0.1` and `tcp80@`
+/// @param nanoCpus the CPU in billionths of a core; 0 reserves nothing
+/// @param memoryBytes the memory; 0 reserves nothing
+/// @param generic the amounts of generic resources, by kind
+/// @param ports the fixed host ports, such as `tcp80`. A port bound to a single address has two entries,
+///     `tcp80@127.0.0.1` and `tcp80@`
 public record Reservation(long nanoCpus, long memoryBytes, Map<String, Long> generic, List<String> ports) {
     public static final Reservation NOTHING = new Reservation(0, 0, Map.of(), List.of());
 
@@ -24,6 +25,7 @@ public record Reservation(long nanoCpus, long memoryBytes, Map<String, Long> gen
         ports = List.copyOf(ports);
     }
 
+    /// Returns the resources and host ports that each task of a revision reserves.
     public static Reservation of(Revision revision) {
         TaskSpec.Resources reserved = revision.spec()
                 .resources()
@@ -44,7 +46,7 @@ public record Reservation(long nanoCpus, long memoryBytes, Map<String, Long> gen
         return port.address().isEmpty() ? Stream.of(key) : Stream.of(key + "@" + port.address(), key + "@");
     }
 
-    /// Whether one of its ports overlaps with those of other reservations.
+    /// Returns whether any host port of this reservation overlaps the port keys of other reservations.
     public boolean hasPortConflictWith(Collection<String> taken) {
         return ports.stream().anyMatch(key -> {
             if (key.endsWith("@")) {
@@ -54,6 +56,7 @@ public record Reservation(long nanoCpus, long memoryBytes, Map<String, Long> gen
         });
     }
 
+    /// Returns the total amount of each kind of generic resource. A named resource counts as 1.
     public static Map<String, Long> countByKind(List<TaskSpec.GenericResource> resources) {
         Map<String, Long> counts = new TreeMap<>();
         for (TaskSpec.GenericResource resource : resources) {

@@ -11,13 +11,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// How many tasks each service has, and in which slots. Immutable.
+/// Tracks the task counts and the occupied replica slots of each service. Immutable.
 public final class Slots implements DerivedIndex<Slots> {
-    /// The tasks of one service.
+    /// The occupied slots and task counts of a service.
     ///
-    /// @param taken the slots with a task that is not to be removed; only for replicated services
-    /// @param running tasks that are running, even if they should stop
-    /// @param live tasks that are running or will run
+    /// @param taken the slots with a task that is not marked for removal; only for replicated services
+    /// @param running the number of running tasks, including tasks that should stop
+    /// @param live the number of tasks that are running or will run
     public record Count(UsedNumbers taken, int running, int live) {
         static final Count NONE = new Count(UsedNumbers.NONE, 0, 0);
 
@@ -78,7 +78,8 @@ public final class Slots implements DerivedIndex<Slots> {
         counts.put(service.value(), (known == null ? of(service) : known).withTaskChange(previous, next));
     }
 
-    /// A task's service and slot never change.
+    /// Returns whether two versions of a task contribute equally to all counts. Service and slot never change, and
+    /// so need no comparison.
     private static boolean countsTheSame(Task one, Task other) {
         return isInSlot(one) == isInSlot(other) && isRunning(one) == isRunning(other) && one.isLive() == other.isLive();
     }

@@ -20,13 +20,16 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Converts a view to bytes and back, one object after the other: a state may have a gigabyte.
+/// Serializes the cluster state for Raft snapshots, and reads snapshots back. Streams object by object, because
+/// the state may take a gigabyte.
 public final class Snapshot {
+    /// The serialized layout of a snapshot.
+    ///
     /// @param format the format's version; only 1 exists
-    /// @param needs the oldest release that can read the objects; empty if all can
+    /// @param needs the oldest Panal release that can read the objects; empty if all can
     /// @param latest the last allocated address of each network, which the objects do not contain
     /// @param removed the ids of the last removed objects
-    /// @param decisions the history of decisions, which an older release skips
+    /// @param decisions the decision history, which an older release skips
     private record Contents(
             int format,
             String needs,
@@ -43,20 +46,24 @@ public final class Snapshot {
         }
     }
 
+    /// Wraps a stored object, so that the object is serialized with the type name.
     private record Entry(
             @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
             Stored<?> object) {}
 
-    /// Objects that are added to the view together.
+    /// The most objects that are added to the view in a single step while a snapshot is loaded.
     private static final int LOAD_BATCH_SIZE = 50_000;
 
     private Snapshot() {}
 
+    /// Serializes the cluster state to a byte array in the binary snapshot format.
     public static byte[] write(View view) {
         return Codec.BINARY.write(contents(view));
     }
 
-    /// @param to created by the writer of [Codec#BINARY]
+    /// Streams the cluster state to a generator in the snapshot format.
+    ///
+    /// @param to a generator created by the writer of [Codec#BINARY]
     public static void write(View view, JsonGenerator to) {
         to.writePOJO(contents(view));
     }
@@ -80,15 +87,19 @@ public final class Snapshot {
                 objects);
     }
 
-    /// @throws IllegalStateException if this program does not know the format, or is too old for the objects
+    /// Deserializes the cluster state from a snapshot's bytes.
+    ///
+    /// @throws IllegalStateException if the format is unknown, or this release is too old for the objects
     public static View read(byte[] bytes) {
         try (JsonParser from = Codec.BINARY.reader().createParser(bytes)) {
             return read(from);
         }
     }
 
-    /// @param from created by the reader of [Codec#BINARY]
-    /// @throws IllegalStateException if this program does not know the format, or is too old for the objects
+    /// Deserializes the cluster state from a snapshot stream.
+    ///
+    /// @param from a parser created by the reader of [Codec#BINARY]
+    /// @throws IllegalStateException if the format is unknown, or this release is too old for the objects
     public static View read(JsonParser from) {
         ObjectNode fields = JsonNodeFactory.instance.objectNode();
         View view = View.EMPTY;

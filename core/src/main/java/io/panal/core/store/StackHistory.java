@@ -11,16 +11,17 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/// Reads the recorded releases of a stack.
+/// Reads a stack's recorded releases (deployments and rollbacks) from the cluster state.
 public record StackHistory(String stack, View view) {
-    /// Begins the id of each entry that keeps a pruned object.
+    /// The id prefix of the history entries that keep a pruned secret, config or network.
     static final String PRUNED = "pruned/";
 
+    /// Returns the [Revision] objects that store the entries of this stack's history.
     public Collection<Revision> entryRevisions() {
         return view.revisionsOf(Revision.historyOwnerId(stack));
     }
 
-    /// The newest first.
+    /// Returns the stack's recorded releases, newest first.
     public List<StackRelease> releases() {
         return entryRevisions().stream()
                 .flatMap(carrier -> carrier.release().stream())
@@ -28,18 +29,22 @@ public record StackHistory(String stack, View view) {
                 .toList();
     }
 
+    /// Returns the release with this number; empty if not in the history.
     public Optional<StackRelease> release(int number) {
         return find(idOf(number), StackRelease.class);
     }
 
+    /// Returns the id of the history entry for a release number.
     public Id<Revision> idOf(int release) {
         return new Id<>("release/" + stack + "/" + release);
     }
 
+    /// Returns the id of the history entry that keeps the pruned object with the id `object`.
     public Id<Revision> idOfPruned(String object) {
         return new Id<>(PRUNED + stack + "/" + object);
     }
 
+    /// Returns the history entry with this id; empty if the entry is missing or has another type.
     public <T extends StackRecord> Optional<T> find(Id<Revision> id, Class<T> type) {
         return view.revisions()
                 .find(id)
@@ -49,15 +54,15 @@ public record StackHistory(String stack, View view) {
                 .map(type::cast);
     }
 
-    /// In the order of their names, without those that were too large to record.
+    /// Returns the recorded services of a release, sorted by name, without services that were too large to record.
     public List<Member> members(StackRelease release) {
         return release.services().values().stream()
                 .flatMap(id -> find(id, Member.class).stream())
                 .toList();
     }
 
-    /// Where a rollback leads if it names no release: to the last good one, not counting repetitions of the
-    /// newest.
+    /// Returns the target of a rollback that names no release: the last successful release before the newest.
+    /// Releases identical to a successful newest release are skipped.
     public Optional<StackRelease> defaultRollbackTarget() {
         List<StackRelease> all = releases();
         return all.stream()

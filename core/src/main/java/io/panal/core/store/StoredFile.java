@@ -13,7 +13,7 @@ import java.util.TreeMap;
 
 /// A secret or a config, for code that treats both alike.
 ///
-/// @param data the content in base 64
+/// @param data the content in Base64
 public record StoredFile(Stored<?> object, String name, Map<String, String> labels, String data, boolean isTemplate) {
     static StoredFile of(Secret secret) {
         var spec = secret.spec();
@@ -27,7 +27,7 @@ public record StoredFile(Stored<?> object, String name, Map<String, String> labe
                 config, spec.name(), spec.labels(), spec.data(), FileTemplate.isTemplate(spec.templating()));
     }
 
-    /// Returns the existing files that a container refers to, each as often as it has targets.
+    /// Returns the existing secrets and configs that a container refers to, with an entry for each target path.
     public static List<StoredFile> findAll(ContainerSpec container, View view) {
         List<StoredFile> files = new ArrayList<>();
         for (var reference : container.secrets()) {
@@ -50,6 +50,7 @@ public record StoredFile(Stored<?> object, String name, Map<String, String> labe
         return contents;
     }
 
+    /// Returns the id of the secret or config as a string.
     public String id() {
         return object.id().value();
     }

@@ -12,14 +12,14 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// The objects of one kind in the order of their ids, with their indexes. Immutable.
+/// The stored objects of a single kind, sorted by id, with secondary indexes. Immutable.
 ///
-/// @param <T> the kind
+/// @param <T> the kind of object
 public final class Table<T extends Stored<T>> {
-    /// An index. An object may have several keys.
+    /// The definition of a secondary index, in which an object may have any number of keys.
     ///
     /// @param order the order of the objects with the same key
-    /// @param <T> the kind
+    /// @param <T> the kind of object
     record Index<T extends Stored<T>>(String name, Function<T, Collection<String>> keys, PersistentSortedSet.Order<T> order) {
         Index(String name, Function<T, Collection<String>> keys) {
             this(name, keys, byId());
@@ -27,7 +27,7 @@ public final class Table<T extends Stored<T>> {
     }
 
     private static final int SORT_KEY_CHARACTERS = 9;
-    /// An object with more keys gets a set for them.
+    /// The most index keys of an object that are searched linearly; more keys are put into a hash set.
     private static final int SEARCHED_KEYS_MAX = 8;
 
     private static <T extends Stored<T>> PersistentSortedSet.Order<T> byId() {
@@ -52,22 +52,25 @@ public final class Table<T extends Stored<T>> {
         return new Table<>(indexes, PersistentSortedSet.empty(Table.<T>byId()), List.copyOf(entries));
     }
 
+    /// Returns the object with this id; empty if there is none.
     public Optional<T> find(Id<T> id) {
         long number = PersistentSortedSet.sortKey(id.value(), SORT_KEY_CHARACTERS);
         return rows.find(new PersistentSortedSet.KeyRange<>(number, number, row -> row.id().compareTo(id)));
     }
 
+    /// Returns the object with this id, which must exist.
+    ///
     /// @throws IllegalStateException if there is no such object, which only a bug can cause
     public T require(Id<T> id) {
         return find(id).orElseThrow(() -> new IllegalStateException("there is no object " + id));
     }
 
-    /// All objects, in the order of their ids.
+    /// Returns all objects, sorted by id.
     public Collection<T> all() {
         return rows.all();
     }
 
-    /// The objects whose ids have this prefix, in the order of their ids.
+    /// Returns the objects whose id starts with `prefix`, sorted by id.
     public Collection<T> findByIdPrefix(String prefix) {
         return rows.inRange(new PersistentSortedSet.KeyRange<>(
                 Long.MIN_VALUE,
@@ -77,31 +80,33 @@ public final class Table<T extends Stored<T>> {
                         : row.id().value().compareTo(prefix)));
     }
 
-    /// The object with the highest id.
+    /// Returns the object with the highest id; empty if the table is empty.
     Optional<T> last() {
         return rows.last();
     }
 
+    /// Returns the number of objects in the table.
     public int size() {
         return rows.size();
     }
 
-    /// The objects with this key, in the index's order.
+    /// Returns the objects with this key in a secondary index, in the index's order.
     Collection<T> lookUp(String index, String key) {
         return rowsWithKey(index, key).all();
     }
 
-    /// The objects with this key in a range of the index's order; see [PersistentSortedSet#inRange].
+    /// Returns the objects with this key in a secondary index, limited to a range of the index's order; see
+    /// [PersistentSortedSet#inRange].
     Collection<T> lookUp(String index, String key, PersistentSortedSet.KeyRange<T> place) {
         return rowsWithKey(index, key).inRange(place);
     }
 
-    /// The last object with this key, in the index's order.
+    /// Returns the last object with this key in a secondary index, by the index's order.
     Optional<T> last(String index, String key) {
         return rowsWithKey(index, key).last();
     }
 
-    /// All keys of an index.
+    /// Returns all keys that have objects in a secondary index.
     Stream<String> keys(String index) {
         return indexContents.get(position(index)).keys();
     }
@@ -125,7 +130,8 @@ public final class Table<T extends Stored<T>> {
                 .orElseGet(() -> PersistentSortedSet.empty(indexes.get(index).order()));
     }
 
-    /// Returns the table after changes of objects; each object changes once.
+    /// Returns the table with the changes applied to the rows and indexes. Each object appears at most once in
+    /// `moves`.
     Table<T> after(List<ObjectChange<T>> moves) {
         PersistentSortedSet.Editor<T> moved = rows.edit();
         for (ObjectChange<T> move : moves) {

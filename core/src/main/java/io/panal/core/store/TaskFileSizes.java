@@ -11,17 +11,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// The sizes of one task's secrets and configs, in base 64.
+/// The sizes of a task's secrets and configs, measured in Base64.
 ///
-/// @param files the stored length of each file, by its key in [Footprints]
-/// @param copiedBytes what the task's node writes: each file once for each target
-/// @param templateBytes what the templates among the files become. One that shrinks counts as it is stored,
-///     because the leader must read all of it for each task
-/// @param placeholders the distinct placeholders of these templates
+/// @param files the stored length of each file, by the file's key in [Footprints]
+/// @param copiedBytes the bytes that the task's node writes: each file once per target
+/// @param templateBytes the expanded size of the templates. A template that shrinks counts with the stored size,
+///     because the leader must read the whole template for each task
+/// @param placeholders the number of distinct placeholders in these templates
 public record TaskFileSizes(Map<String, Integer> files, long copiedBytes, long templateBytes, long placeholders) {
     static final TaskFileSizes NONE = new TaskFileSizes(Map.of(), 0, 0, 0);
 
-    /// Measures the files of a spec without reading their contents.
+    /// Measures the secrets and configs of a task spec, without scanning the contents.
     ///
     /// @param labels the service's labels, which templates can insert
     public static TaskFileSizes measure(TaskSpec spec, Map<String, String> labels, View view) {

@@ -4,13 +4,15 @@ import java.util.OptionalLong;
 import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
 
-/// A set of numbers in use, such as addresses or slots. Immutable.
+/// An immutable, reference-counted set of numbers in use, such as addresses or slots.
 ///
-/// One word stores 64 numbers, so ten thousand need a few KiB. Numbers with several users are counted separately,
-/// because within a batch the next user may come before the last one is gone.
+/// The set is a sparse bitmap with 64 numbers per word, so ten thousand numbers need a few KiB. Additional
+/// references are counted separately, because within a batch a number's next user may be added before the previous
+/// user is removed.
 public final class UsedNumbers {
     static final UsedNumbers NONE = new UsedNumbers(TreePMap.empty(), TreePMap.empty(), 0);
 
+    /// The non-zero words of the bitmap, keyed by the first number of each word.
     private final PSortedMap<Long, Long> words;
     private final PSortedMap<Long, Integer> extraReferences;
     private final int count;
@@ -21,7 +23,7 @@ public final class UsedNumbers {
         this.count = count;
     }
 
-    /// The first of the 64 numbers that share a word with `number`.
+    /// Returns the lowest of the 64 numbers that share a bitmap word with `number`.
     private static long wordStart(long number) {
         return number & -Long.SIZE;
     }
@@ -31,16 +33,19 @@ public final class UsedNumbers {
         return word == null ? 0 : word;
     }
 
+    /// Returns whether the number is in use.
     public boolean has(long number) {
         return (word(number) >>> number & 1) == 1;
     }
 
-    /// How many different numbers are in use.
+    /// Returns how many distinct numbers are in use.
     public int count() {
         return count;
     }
 
-    /// @param sign 1 if a user is added, -1 if one is removed
+    /// Returns the set with a reference to `number` added or removed.
+    ///
+    /// @param sign the direction: 1 to add, -1 to remove
     UsedNumbers adjust(long number, int sign) {
         return sign > 0 ? with(number) : without(number);
     }
@@ -73,7 +78,7 @@ public final class UsedNumbers {
         return words.hashCode() * 31 + extraReferences.hashCode();
     }
 
-    /// How many numbers are in use between `from` and `to`, both included.
+    /// Returns how many numbers are in use between `from` and `to`, inclusive.
     long count(long from, long to) {
         return words.subMap(wordStart(from), true, to, true).entrySet().stream()
                 .mapToLong(entry -> Long.bitCount(entry.getValue() & rangeMask(entry.getKey(), from, to)))
@@ -91,7 +96,7 @@ public final class UsedNumbers {
         return OptionalLong.empty();
     }
 
-    /// The first unused number between `from` and `to`, both included.
+    /// Returns the lowest unused number between `from` and `to`, inclusive; empty if all are in use.
     public OptionalLong firstFree(long from, long to) {
         for (long at = from; at <= to; at = wordStart(at) + Long.SIZE) {
             long word = ~word(at) & rangeMask(wordStart(at), at, to);
@@ -102,7 +107,8 @@ public final class UsedNumbers {
         return OptionalLong.empty();
     }
 
-    /// A mask for those of 64 numbers that are between `from` and `to`.
+    /// Returns the bit mask for the numbers between `from` and `to`, inclusive, in the word that starts at
+    /// `first`.
     private static long rangeMask(long first, long from, long to) {
         long after = from <= first ? -1L : -1L << from;
         long before = to >= first + Long.SIZE - 1 ? -1L : ~(-2L << to);

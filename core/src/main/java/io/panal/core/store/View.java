@@ -39,7 +39,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// The cluster's state at one version. Immutable; the next version shares the unchanged parts.
+/// The complete cluster state at a single version, with indexed queries. Immutable; the next version shares the
+/// unchanged parts.
 public final class View {
     public static final View EMPTY =
             new View(0, Indexes.emptyTables(), Aggregates.NONE, RecentlyRemovedIds.NONE, DecisionHistory.EMPTY, Optional.empty());
@@ -67,7 +68,7 @@ public final class View {
         this.decisions = decisions;
     }
 
-    /// All [DerivedIndex] values, except the tables' indexes.
+    /// The aggregates that are maintained incrementally beside the tables' indexes; see [DerivedIndex].
     private record Aggregates(AddressLeases leases, Slots slots, Loads loads, Mounts mounts, Footprints footprints) {
         static final Aggregates NONE = new Aggregates(AddressLeases.NONE, Slots.NONE, Loads.NONE, Mounts.NONE, Footprints.NONE);
 
@@ -77,17 +78,18 @@ public final class View {
         }
     }
 
-    /// How many changes the cluster has had so far.
+    /// Returns the state's version, which is the number of changes applied since the cluster was created.
     public long version() {
         return version;
     }
 
+    /// Returns the table with all objects of a kind.
     @SuppressWarnings("unchecked") // emptyTables and with put only objects of its kind into a table
     public <T extends Stored<T>> Table<T> table(Kind<T> kind) {
         return (Table<T>) tables.get(kind.position());
     }
 
-    /// Finds any object of the state.
+    /// Returns the object with this kind and id; empty if there is none.
     ///
     /// @param kind the name of a [Kind]
     public Optional<? extends Stored<?>> find(String kind, String id) {
@@ -98,194 +100,223 @@ public final class View {
         return table(kind).find(new Id<>(id));
     }
 
-    /// @return empty before `swarm init`
+    /// Returns the object with the swarm-wide settings and CA; empty before `swarm init`.
     public Optional<Cluster> cluster() {
         return table(Kind.CLUSTER).last();
     }
 
+    /// Returns the table of all managers and workers, including nodes that are down.
     public Table<Node> nodes() {
         return table(Kind.NODE);
     }
 
+    /// Returns the table of swarm networks, including removed networks that still have tasks.
     public Table<Network> networks() {
         return table(Kind.NETWORK);
     }
 
+    /// Returns the table of all services, including jobs.
     public Table<Service> services() {
         return table(Kind.SERVICE);
     }
 
+    /// Returns the table of revisions, which hold the task settings of service specs and the entries of stack
+    /// histories.
     public Table<Revision> revisions() {
         return table(Kind.REVISION);
     }
 
+    /// Returns the table of all tasks, including the ended tasks kept as history.
     public Table<Task> tasks() {
         return table(Kind.TASK);
     }
 
+    /// Returns the table of all secrets, with the contents.
     public Table<Secret> secrets() {
         return table(Kind.SECRET);
     }
 
+    /// Returns the table of all configs (`docker config`).
     public Table<Config> configs() {
         return table(Kind.CONFIG);
     }
 
+    /// Returns the table of standalone containers' attachments to swarm networks.
     public Table<Guest> guests() {
         return table(Kind.GUEST);
     }
 
+    /// Returns the table of pinned volumes, which are local volumes tied to an owner node.
     public Table<Volume> volumes() {
         return table(Kind.VOLUME);
     }
 
+    /// Returns the table of API users, including removed users whose record is still kept.
     public Table<User> users() {
         return table(Kind.USER);
     }
 
-    /// The user with this key, also one that was removed.
+    /// Returns the user whose client key has this fingerprint, even if the user was removed.
     public Optional<User> userWithKey(String fingerprint) {
         return users().lookUp(Indexes.BY_KEY, fingerprint).stream().findFirst();
     }
 
+    /// Returns the user with this name; empty if the user is unknown or removed.
     public Optional<User> userNamed(String name) {
         return users().lookUp(Indexes.BY_NAME, name).stream().findFirst();
     }
 
-    /// Present from the first user on.
+    /// Returns the CA for the certificates that managers present to users; empty until the first user is created.
     public Optional<UserAuthority> userCa() {
         return table(Kind.USER_CA).find(UserAuthority.ID);
     }
 
+    /// Returns the services whose stack label has this name, sorted by id.
     public Collection<Service> servicesOfStack(String stack) {
         return services().lookUp(Indexes.BY_STACK, stack);
     }
 
-    /// Returns a stack's services, networks, secrets, configs or volumes; for users, those who may deploy it.
+    /// Returns a stack's services, networks, secrets, configs or volumes, depending on `kind`; for users, returns
+    /// the stack's deployers.
     public <T extends Stored<T>> Collection<T> inStack(Kind<T> kind, String stack) {
         return table(kind).lookUp(Indexes.BY_STACK, stack);
     }
 
-    /// Returns the services or volumes with a label that may mean a secret of this name, also after a rollback.
+    /// Returns the services or volumes with a label that may refer to a secret of this name, now or after a
+    /// rollback.
     public <T extends Stored<T>> Collection<T> findSecretReferrers(Kind<T> kind, String secret) {
         return table(kind).lookUp(Indexes.BY_SECRET_NAME, secret);
     }
 
-    /// Returns the names of the stacks that have a deployer.
+    /// Returns the names of the stacks for which any user has been granted the right to deploy.
     public Stream<String> stacksWithDeployers() {
         return users().keys(Indexes.BY_STACK);
     }
 
+    /// Returns the table of the TLS certificates for HTTPS routes, whose ids are the host names.
     public Table<Certificate> certificates() {
         return table(Kind.CERTIFICATE);
     }
 
-    /// @return empty until the swarm has had a route
+    /// Returns the private CA and ACME account for route certificates; empty until the swarm has had a route.
     public Optional<Issuer> issuer() {
         return table(Kind.ISSUER).last();
     }
 
-    /// The settings of the swarm itself.
+    /// Returns the swarm-wide settings, parsed from the swarm's `io.panal.*` labels.
     public Settings settings() {
         return httpsSettings().settings();
     }
 
+    /// Returns the swarm-wide settings for HTTPS routes; the defaults before `swarm init`.
     public HttpsSettings httpsSettings() {
         return new HttpsSettings(
                 cluster().map(cluster -> cluster.spec().labels()).orElse(Map.of()));
     }
 
+    /// Returns the floating IP addresses configured for the swarm.
     public List<MovingAddress> movingAddresses() {
         return cluster().map(Cluster::movingAddresses).orElse(List.of());
     }
 
-    /// The services whose labels ask for routes, also with Traefik's labels that the swarm does not read.
+    /// Returns the services whose labels request HTTPS routes, including Traefik labels that the swarm has
+    /// disabled.
     public Collection<Service> servicesClaimingRoutes() {
         return services().lookUp(Indexes.BY_HOST, Indexes.ANY_HOST);
     }
 
-    /// Those among them that name a host, or would after the rollback of their present update.
+    /// Returns the services that request a route for `host`, or would after an automatic rollback of the running
+    /// update.
     public Collection<Service> servicesClaimingHost(String host) {
         return services().lookUp(Indexes.BY_HOST, host);
     }
 
+    /// Returns the services indexed under `name` for a kind of route reference, such as the services that define a
+    /// middleware of this name.
     public Collection<Service> servicesLinked(RouteLink link, String name) {
         return services().lookUp(Indexes.BY_LINK, Indexes.linkKey(link, name));
     }
 
+    /// Returns the pinned volume with this name; empty if there is none.
     public Optional<Volume> volumeNamed(String name) {
         return volumes().lookUp(Indexes.BY_NAME, name).stream().findFirst();
     }
 
-    /// The volumes that a node owns, has owned or is receiving; see [Volume#nodes].
+    /// Returns the volumes that a node owns, has owned, is receiving or keeps a standby of; see [Volume#nodes].
     public Collection<Volume> volumesOn(Id<Node> node) {
         return volumes().lookUp(Indexes.BY_NODE, node.value());
     }
 
-    /// The ids of the moves and restores that are under way.
+    /// Returns the ids of the volume moves and restores in progress.
     public Stream<String> transfers() {
         return volumes().keys(Indexes.BY_TRANSFER);
     }
 
+    /// Returns the volumes that are moved or restored together under this transfer id.
     public Collection<Volume> volumesInTransfer(String transfer) {
         return volumes().lookUp(Indexes.BY_TRANSFER, transfer);
     }
 
-    /// The services that mount a named local volume, pinned or not.
+    /// Returns the services that mount the named local volume, whether pinned or not.
     public Collection<Service> servicesMounting(String volume) {
         List<Service> found = new ArrayList<>();
         mounts().usersOf(volume).forEach(user -> found.add(services().require(user.service())));
         return found;
     }
 
-    /// See [Node#isImpaired].
+    /// Returns the nodes with a critical fault, which the scheduler avoids; see [Node#isImpaired].
     public Collection<Node> impairedNodes() {
         return nodes().lookUp(Indexes.BY_PROPERTY, Indexes.IMPAIRED);
     }
 
-    /// The secrets with the label `Label.ALERT_FORMAT`.
+    /// Returns the secrets that define alert receivers, as marked by the label `Label.ALERT_FORMAT`.
     public Collection<Secret> alertSecrets() {
         return secrets().lookUp(Indexes.BY_PROPERTY, Indexes.ALERT_RECEIVER);
     }
 
+    /// Returns the cache for the results of expensive queries on this version of the state.
     public Memo memo() {
         return memo;
     }
 
+    /// Returns the estimated heap usage of each object, each stack and the swarm.
     public Footprints footprints() {
         return tallies.footprints();
     }
 
+    /// Returns the index between the services' slots and the named local volumes mounted there.
     public Mounts mounts() {
         return tallies.mounts();
     }
 
-    /// The names of all named local volumes that services mount.
+    /// Returns the names of all named local volumes that services mount.
     public Stream<String> volumesMounted() {
         return mounts().names();
     }
 
-    /// The addresses in use.
+    /// Returns the IPv4 addresses in use in each network.
     public AddressLeases leases() {
         return tallies.leases();
     }
 
-    /// Returns whether a node could not read what only this release and later ones write.
+    /// Returns whether any node runs a Panal version before `release`, and so could not read data introduced by
+    /// that release.
     public boolean hasNodeOlderThan(String release) {
         return nodes().all().stream().anyMatch(node -> Release.isOlder(node.release(), release));
     }
 
-    /// The tasks and reserved resources of each node.
+    /// Returns the task counts and reserved resources of each node.
     public Loads loads() {
         return tallies.loads();
     }
 
-    /// How many tasks a service has, and in which slots.
+    /// Returns a service's occupied slots and the numbers of running and live tasks.
     public Slots.Count countOf(Id<Service> service) {
         return tallies.slots().of(service);
     }
 
-    /// Returns the leader's latest decisions. They do not count as changes of the version.
+    /// Returns the history of the leader's latest decisions. Recording a decision does not raise the state's
+    /// version.
     public DecisionHistory decisions() {
         return decisions;
     }
@@ -294,74 +325,77 @@ public final class View {
         return removed;
     }
 
-    /// Whether a service, network, secret or config with this id was removed recently.
+    /// Returns whether a service, network, secret or config with this id was removed recently.
     public <T extends Stored<T>> boolean isRemoved(Kind<T> kind, Id<T> id) {
         return removed.contains(id) && table(kind).find(id).isEmpty();
     }
 
-    /// The nodes whose role is manager, in the order of their ids.
+    /// Returns the nodes whose desired role is manager, sorted by id.
     public Collection<Node> managers() {
         return nodes().lookUp(Indexes.BY_PROPERTY, Indexes.MANAGER);
     }
 
-    /// The nodes that have a copy of the log or should get one, in the order of their ids.
+    /// Returns the nodes that have or should get a copy of the Raft log, sorted by id.
     public Collection<Node> nodesWithRaftLog() {
         return nodes().lookUp(Indexes.BY_PROPERTY, Indexes.WITH_LOG);
     }
 
-    /// The nodes that have a manager's address, in the order of their ids.
+    /// Returns the nodes that have a Raft address, sorted by id.
     public Collection<Node> nodesWithManagerAddress() {
         return nodes().lookUp(Indexes.BY_PROPERTY, Indexes.WITH_MANAGER_ADDRESS);
     }
 
-    /// The nodes that have an address of their own in a network, in the order of their ids.
+    /// Returns the nodes that have a node address in an overlay network, sorted by id.
     public Collection<Node> nodesIn(Id<Network> network) {
         return nodes().lookUp(Indexes.BY_NETWORK, network.value());
     }
 
-    /// The networks in which any node has an address of its own.
+    /// Returns the ids of the overlay networks in which any node has a node address.
     public Stream<Id<Network>> networksOfNodes() {
         return nodes().keys(Indexes.BY_NETWORK).map(Id::new);
     }
 
-    /// The containers on a node that belong to no service and are attached to networks of the swarm.
+    /// Returns the attachments of a node's standalone containers to swarm networks.
     public Collection<Guest> guestsOn(Id<Node> node) {
         return guests().lookUp(Indexes.BY_NODE, node.value());
     }
 
+    /// Returns the attachments of standalone containers to a network.
     public Collection<Guest> guestsIn(Id<Network> network) {
         return guests().lookUp(Indexes.BY_NETWORK, network.value());
     }
 
-    /// All services that have tasks, including removed ones.
+    /// Returns the ids of all services that have tasks, including removed services.
     public Stream<Id<Service>> servicesWithTasks() {
         return tasks().keys(Indexes.BY_SERVICE).map(Id::new);
     }
 
-    /// In the order of their slots, then of their ids.
+    /// Returns all tasks of a service, including ended tasks, sorted by slot and then by id.
     public Collection<Task> tasksOf(Id<Service> service) {
         return tasks().lookUp(Indexes.BY_SERVICE, service.value());
     }
 
-    /// The tasks of one slot, in the order of their ids.
+    /// Returns the tasks of a service's slot, sorted by id.
     ///
-    /// @param node the node's id for a global service, whose slot is [Task.Origin#GLOBAL]; empty for all others
+    /// @param node the node's id for a global service, whose slot is [Task.Origin#GLOBAL]; empty for other
+    ///     services
     public Collection<Task> tasksIn(Id<Service> service, int slot, String node) {
         return tasks().lookUp(Indexes.BY_SERVICE, service.value(), Indexes.slotRange(slot, node));
     }
 
+    /// Returns all tasks assigned or preassigned to a node, including ended tasks, sorted by id.
     public Collection<Task> tasksOn(Id<Node> node) {
         return tasks().lookUp(Indexes.BY_NODE, node.value());
     }
 
-    /// The tasks with an address in a network, in the order of their ids.
+    /// Returns the tasks that hold an address in a network, sorted by id.
     public Collection<Task> tasksIn(Id<Network> network) {
         return tasks().lookUp(Indexes.BY_NETWORK, network.value());
     }
 
-    /// The tasks that should run but have no node yet, in the order of their ids.
+    /// Returns the tasks that should run but are not assigned to a node yet, sorted by id.
     ///
-    /// @param retried tasks that have found no address or no node are included only for these revisions
+    /// @param retried the revisions for which to include tasks whose allocation or scheduling has already failed
     public Collection<Task> tasksWaiting(Collection<Id<Revision>> retried) {
         Collection<Task> untried = tasks().lookUp(Indexes.BY_PROPERTY, Indexes.WAITING);
         if (retried.isEmpty()) {
@@ -376,27 +410,27 @@ public final class View {
         return all;
     }
 
-    /// The revisions with tasks that have found no address.
+    /// Returns the revisions with tasks for which no address could be allocated.
     public Stream<Id<Revision>> revisionsUnaddressed() {
         return tasks().keys(Indexes.BY_UNADDRESSED).map(Id::new);
     }
 
-    /// The revisions with tasks that have found no node.
+    /// Returns the revisions with tasks for which the scheduler has found no suitable node.
     public Stream<Id<Revision>> revisionsUnplaced() {
         return tasks().keys(Indexes.BY_UNPLACED).map(Id::new);
     }
 
-    /// Of a revision's tasks that have found no address, the one with the highest id.
+    /// Returns the task with the highest id among a revision's tasks for which no address could be allocated.
     public Optional<Task> lastUnaddressed(Id<Revision> revision) {
         return tasks().last(Indexes.BY_UNADDRESSED, revision.value());
     }
 
-    /// Of a revision's tasks that have found no node, the one with the highest id.
+    /// Returns the task with the highest id among a revision's tasks that have no suitable node.
     public Optional<Task> lastUnplaced(Id<Revision> revision) {
         return tasks().last(Indexes.BY_UNPLACED, revision.value());
     }
 
-    /// The tasks created from a revision. Searches all tasks of its service.
+    /// Returns the tasks created from a revision. Scans all tasks of the service.
     public Collection<Task> tasksFrom(Id<Revision> revision) {
         return revisions().find(revision).stream()
                 .flatMap(stored -> tasksOf(stored.serviceId()).stream())
@@ -404,57 +438,59 @@ public final class View {
                 .toList();
     }
 
-    /// The tasks of a revision that failed on their nodes or were rejected by them.
+    /// Returns the tasks of a revision that have failed on a node or were rejected by a node.
     public Collection<Task> failuresOf(Id<Revision> revision) {
         return tasks().lookUp(Indexes.BY_FAILURE, revision.value());
     }
 
-    /// The services that run a task on every suitable node.
+    /// Returns the global services and global jobs, which run a task on every suitable node.
     public Collection<Service> globalServices() {
         return services().lookUp(Indexes.BY_PROPERTY, Indexes.GLOBAL_MODE);
     }
 
+    /// Returns the fenced services, whose tasks may run only with a lease from the leader.
     public Collection<Service> servicesFenced() {
         return services().lookUp(Indexes.BY_PROPERTY, Indexes.FENCED);
     }
 
-    /// The tasks that have a fence and have not ended.
+    /// Returns the tasks that may run only with a lease and have not ended.
     public Collection<Task> tasksFenced() {
         return tasks().lookUp(Indexes.BY_PROPERTY, Indexes.FENCED);
     }
 
-    /// Those among them whose service has or had this name.
+    /// Returns the tasks that run under a lease, have not ended, and whose service has or had this name.
     public Collection<Task> fencedTasksOfService(String service) {
         return tasks().lookUp(Indexes.BY_PROPERTY, Indexes.fencedServiceKey(service));
     }
 
-    /// Those among these that have the same slot as a task.
+    /// Returns the named service's tasks that run under a lease, have not ended, and share the slot of `task`.
     public Collection<Task> fencedTasksInSlot(String service, Task task) {
         return tasks().lookUp(Indexes.BY_PROPERTY, Indexes.fencedSlotKey(service, task));
     }
 
-    /// The services that scale by load, and are awake.
+    /// Returns the autoscaled services that currently have at least one replica.
     public Collection<Service> activeAutoscaledServices() {
         return services().lookUp(Indexes.BY_PROPERTY, Indexes.SCALING);
     }
 
-    /// The services that have or request this published port.
+    /// Returns the services that have or request this published port.
     public Collection<Service> servicesPublishing(PortConfig.Protocol protocol, int publishedPort) {
         return services().lookUp(Indexes.BY_PORT, Indexes.portKey(protocol, publishedPort));
     }
 
-    /// The services that use a secret or config.
+    /// Returns the services whose current spec mounts the secret or config with this id.
     public Collection<Service> servicesUsingFile(Id<?> file) {
         return services().lookUp(Indexes.BY_FILE, file.value());
     }
 
-    /// The services whose tasks restart after each update of the service with this name.
+    /// Returns the services whose tasks restart after each update of the named service (`depends_on` with
+    /// `restart`).
     public Collection<Service> servicesRestartedBy(String name) {
         return services().lookUp(Indexes.BY_RESTART_TRIGGER, name);
     }
 
-    /// The services that use a network, in the order of their ids: their specs name it, or they have an address in
-    /// it. For the ingress network, also those that publish a port through it.
+    /// Returns the services that name a network in the spec or have a virtual IP there, sorted by id. For the
+    /// ingress network, includes the services published through ingress.
     public Collection<Service> servicesIn(Network network) {
         NavigableMap<Id<Service>, Service> found = new TreeMap<>();
         List<String> keys = List.of(
@@ -465,70 +501,83 @@ public final class View {
         return found.values();
     }
 
+    /// Returns the stored revisions (versions of the task settings) of a service, sorted by id.
     public Collection<Revision> revisionsOf(Id<Service> service) {
         return revisions().lookUp(Indexes.BY_SERVICE, service.value());
     }
 
-    /// The carriers of the releases whose verdict may still change.
+    /// Returns the history entries of the stack releases whose outcome may still change.
     public Collection<Revision> openReleases() {
         return revisions().lookUp(Indexes.BY_PROPERTY, Indexes.MONITORED_RELEASE);
     }
 
+    /// Returns the service with exactly this name; empty if there is none.
     public Optional<Service> serviceNamed(String name) {
         return services().lookUp(Indexes.BY_NAME, name).stream().findFirst();
     }
 
+    /// Returns the network with exactly this name, ignoring networks that are being removed.
     public Optional<Network> networkNamed(String name) {
         return networks().lookUp(Indexes.BY_NAME, name).stream().findFirst();
     }
 
+    /// Returns the network of the routing mesh; empty if there is none or the network is being removed.
     public Optional<Network> ingress() {
         return networks().lookUp(Indexes.BY_PROPERTY, Indexes.INGRESS).stream().findFirst();
     }
 
+    /// Returns the secret with exactly this name; empty if there is none.
     public Optional<Secret> secretNamed(String name) {
         return secrets().lookUp(Indexes.BY_NAME, name).stream().findFirst();
     }
 
-    /// Finds the secret that a label names: first that of the stack in these labels, as in a compose file.
+    /// Resolves a secret name from a label: first as `STACK_NAME` within the stack in `labels`, as in a compose
+    /// file, and then as a full name.
     public Optional<Secret> secretOfLabel(String name, Map<String, String> labels) {
         return Optional.ofNullable(labels.get(Deployment.STACK))
                 .flatMap(stack -> secretNamed(stack + "_" + name)
-                        // `shop` could name a secret as if it were of `shop_eu`.
+                        // The stack label must match, because stack `shop` could give a secret a name that seems
+                        // to belong to stack `shop_eu`.
                         .filter(secret -> stack.equals(secret.spec().labels().getOrDefault(Deployment.STACK, stack))))
                 .or(() -> secretNamed(name));
     }
 
-    /// Finds a repository as [#secretOfLabel] does. A deployer's is none: it could name a host's directory.
+    /// Resolves the secret of a backup repository like [#secretOfLabel]. Ignores secrets of non-admin users, which
+    /// could point to a host directory.
     public Optional<Secret> repositoryNamed(String name, Map<String, String> labels) {
         return secretOfLabel(name, labels)
                 .flatMap(secret -> secret.isOfDeployer() ? secretNamed(name) : Optional.of(secret))
                 .filter(secret -> !secret.isOfDeployer());
     }
 
+    /// Returns the config with exactly this name; empty if there is none.
     public Optional<Config> configNamed(String name) {
         return configs().lookUp(Indexes.BY_NAME, name).stream().findFirst();
     }
 
-    /// The revision from which a task was created.
+    /// Returns the revision with the settings from which a task was created.
+    ///
+    /// @throws IllegalStateException if the revision is missing
     public Revision revisionOf(Task task) {
         return revisions().require(task.origin().revision());
     }
 
+    /// Returns the container spec of a task's revision; empty if the revision or the spec is missing.
     public Optional<ContainerSpec> containerOf(Task task) {
         return revisions()
                 .find(task.origin().revision())
                 .flatMap(revision -> revision.spec().containerSpec());
     }
 
-    /// Applies a batch. This never fails; each change increases the version by one.
+    /// Returns the state after applying a batch. Applying never fails, and each change increases the version by
+    /// one.
     public View after(Batch batch) {
         View next = after(batch.changes(), batch.at());
         DecisionHistory history = batch.decisions().isEmpty() ? decisions : decisions.withEntries(batch.decisions());
         return new View(next.version, next.tables, next.tallies, next.removed, history, Optional.of(batch.at()));
     }
 
-    /// Returns the time of the last batch, also of an empty one; empty after a snapshot of release 0.3.0.
+    /// Returns the time of the last batch, even an empty batch; empty after loading a snapshot of release 0.3.0.
     public Optional<Instant> committedAt() {
         return committedAt;
     }
@@ -557,7 +606,7 @@ public final class View {
         };
     }
 
-    /// Applies the first changes together, as long as they concern different objects of one kind.
+    /// Applies, in a single step, the longest prefix of `changes` that affects distinct objects of the same kind.
     private <T extends Stored<T>> View applyLeadingChanges(Kind<T> kind, List<Change> changes, Instant at) {
         Table<T> table = table(kind);
         Set<String> ids = new LinkedHashSet<>();
@@ -598,8 +647,8 @@ public final class View {
                 Optional.of(object instanceof Task task ? (T) internIds(task, previous.map(Task.class::cast)) : object));
     }
 
-    /// A task that was read from bytes has copies of the ids in it, a third of its size. Sharing them saves
-    /// memory.
+    /// Replaces a task's ids with instances that the state already holds, to save memory. The duplicate ids make
+    /// up a third of a deserialized task.
     private Task internIds(Task task, Optional<Task> previous) {
         boolean isSameOrigin = previous.isPresent() && previous.get().origin().equals(task.origin());
         boolean isSameNode = previous.isPresent() && previous.get().nodeId().equals(task.nodeId());
@@ -621,9 +670,10 @@ public final class View {
         return nodes().find(node).map(Node::id).orElse(node);
     }
 
-    /// Completes a view to which [#withSnapshotObjects] has added a snapshot's objects.
+    /// Adds a snapshot's version and metadata, and measures the footprints, after [#withSnapshotObjects] has added
+    /// all objects.
     ///
-    /// @param latest see [AddressLeases#lastAllocatedByNetwork()]
+    /// @param latest the last allocated address of each network
     View completeSnapshotLoad(long version, Map<String, Long> latest, RecentlyRemovedIds removed, DecisionHistory decisions) {
         return new View(
                 version,
@@ -639,7 +689,8 @@ public final class View {
                 committedAt);
     }
 
-    /// Adds different objects of one kind from a snapshot. They keep their versions and times.
+    /// Returns the view with distinct objects of a single kind added from a snapshot. The objects keep the stored
+    /// versions and timestamps.
     <T extends Stored<T>> View withSnapshotObjects(Kind<T> kind, List<Stored<?>> objects) {
         List<ObjectChange<T>> moves = objects.stream()
                 .map(object -> toObjectChange(Optional.empty(), kind.type().cast(object)))

@@ -1,4 +1,5 @@
-/// The cluster's state: an immutable view, the changes that lead to the next one, and snapshots. Start at [View].
+/// Holds the cluster state: an immutable view, the batches of changes that produce the next view, and snapshots.
+/// Start at [View].
 ///
 /// **Invariant:** applying a batch never fails, and gives the same result on every manager.
 @NullMarked

@@ -7,14 +7,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/// Parses the tokens of one action.
+/// Parses the tokens of a Go template action (the content of `{{ }}`) into a pipeline.
 final class ActionParser {
     private final List<String> tokens;
     private final Set<String> customFunctions;
     private int position;
     private int depth;
 
-    /// @param customFunctions names of functions besides Go's
+    /// Creates a parser for the tokens of a single action.
+    ///
+    /// @param customFunctions the names of the functions available in addition to Go's built-ins
     ActionParser(List<String> tokens, Set<String> customFunctions) {
         this.customFunctions = customFunctions;
         this.tokens = tokens;
@@ -155,7 +157,7 @@ final class ActionParser {
         }
     }
 
-    /// The value of a quoted Go string.
+    /// Returns the value of a quoted Go string, with escapes resolved unless the string is in backticks.
     static String unquote(String word) {
         if (word.length() < 2 || "\"`'".indexOf(word.charAt(0)) < 0) {
             throw TemplateFailure.syntaxError("unexpected \"" + word + "\"");

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// `eq`, `ne`, `lt`, `le`, `gt`, `ge`, as defined by Go's templates.
+/// Implements the Go template functions `eq`, `ne`, `lt`, `le`, `gt` and `ge`.
 final class ComparisonFunctions {
     private ComparisonFunctions() {}
 

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Go's own functions, and checks of arguments for those that callers add.
+/// Implements Go's built-in template functions, and provides argument validation for custom functions.
 public final class Functions {
     private static final List<String> BUILT_IN_NAMES = List.of(
             "and or not eq ne lt le gt ge len index slice print printf println html js urlquery".split(" ", -1));
@@ -56,6 +56,9 @@ public final class Functions {
         return arguments.isEmpty() ? null : arguments.getLast();
     }
 
+    /// Returns the only argument of a call to the template function `name`.
+    ///
+    /// @throws TemplateFailure if there is not exactly one argument
     public static @Nullable Object singleArgument(String name, List<@Nullable Object> arguments) {
         if (arguments.size() != 1) {
             throw TemplateFailure.at(name, "wrong number of args for " + name + ": want 1 got " + arguments.size());
@@ -63,6 +66,9 @@ public final class Functions {
         return arguments.getFirst();
     }
 
+    /// Returns a template function's argument at index `at` as a string; null becomes an empty string.
+    ///
+    /// @throws TemplateFailure if the argument is missing or has another type
     public static String stringArgument(List<@Nullable Object> arguments, int at) {
         if (at < 0 || at >= arguments.size()) {
             throw TemplateFailure.executionError("wrong number of args: got " + arguments.size());
@@ -76,6 +82,9 @@ public final class Functions {
         };
     }
 
+    /// Returns a template function's argument at index `at` as an integer.
+    ///
+    /// @throws TemplateFailure if the argument is missing or has another type
     public static int intArgument(List<@Nullable Object> arguments, int at) {
         if (at < arguments.size() && arguments.get(at) instanceof Long number) {
             return number.intValue();

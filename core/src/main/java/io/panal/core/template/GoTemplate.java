@@ -6,9 +6,10 @@ import java.util.NoSuchElementException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// A Go text template with Go's own functions (`printf`, `index`, `len`, `eq`, ...) and those that the caller adds.
+/// A parsed Go text template, with Go's built-in functions (`printf`, `index`, `len`, `eq`, ...) and the caller's
+/// custom functions.
 ///
-/// Its data consists of maps, lists, strings, numbers, booleans, nulls, [Row] and [TemplateFunction].
+/// The data consists of maps, lists, strings, numbers, booleans, nulls, [Row] and [TemplateFunction].
 public final class GoTemplate {
     private final String text;
     private final List<TemplatePart> parts;
@@ -23,15 +24,17 @@ public final class GoTemplate {
         this.customFunctions = customFunctions;
     }
 
-    /// @param customFunctions further functions, which replace Go's of the same names
+    /// Parses a template in Go's `text/template` syntax.
+    ///
+    /// @param customFunctions the custom functions, which override built-ins of the same name
     /// @throws TemplateFailure with Go's message if the template is invalid
     public static GoTemplate parse(String text, Map<String, TemplateFunction> customFunctions) {
         return new GoTemplate(text, customFunctions);
     }
 
-    /// Renders a template that a client has sent, with limited time and memory. A missing key is an error.
+    /// Parses and renders an untrusted template, with limited time and memory. A missing key is an error.
     ///
-    /// @return empty if the template is invalid, does not match the data, or needs too much
+    /// @return empty if the template is invalid, does not match the data, or exceeds the budget
     public static Optional<String> renderUntrusted(
             String text, Map<String, TemplateFunction> customFunctions, Row data, WorkBudget budget) {
         try {
@@ -43,12 +46,14 @@ public final class GoTemplate {
         }
     }
 
+    /// Renders the template with `data` as the root value, without a work limit.
+    ///
     /// @throws TemplateFailure if the template does not match the data
     public String render(@Nullable Object data) {
         return execute(data, TemplateExecution.Mode.PLAIN, new WorkBudget(Long.MAX_VALUE));
     }
 
-    /// The column headers. Functions that would change the text have no effect.
+    /// Renders a table's header line from the column titles. Custom functions leave the titles unchanged.
     public String renderHeader(Row headers) {
         return execute(headers, TemplateExecution.Mode.HEADER, new WorkBudget(Long.MAX_VALUE));
     }

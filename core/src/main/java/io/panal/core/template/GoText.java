@@ -6,16 +6,16 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Prints, compares and evaluates values like Go.
+/// Implements Go's rules for formatting values, for truthiness and for type names.
 public final class GoText {
     private GoText() {}
 
-    /// A value as printed by a template; a null is `<no value>`.
+    /// Formats a value as the output of a template action; null becomes `<no value>`.
     static String formatForOutput(@Nullable Object value) {
         return value == null ? "<no value>" : format(value);
     }
 
-    /// A value as printed by `%v`.
+    /// Formats a value like Go's `%v`.
     public static String format(@Nullable Object value) {
         if (value instanceof String text) {
             return text;
@@ -61,7 +61,7 @@ public final class GoText {
         return sorted;
     }
 
-    /// A float as printed by Go's `%v`: the shortest form, with an exponent below 1e-4 and from 1e21.
+    /// Formats a float like Go's `%v`: in the shortest form, with an exponent below 1e-4 and from 1e21.
     static String formatFloat(double value) {
         if (value == Math.rint(value) && Math.abs(value) < 1e15) {
             return Long.toString((long) value);
@@ -94,6 +94,7 @@ public final class GoText {
         return value instanceof List<?> list ? !list.isEmpty() : value != null && value != Missing.VALUE;
     }
 
+    /// Returns the name of a value's Go type, for `%T` and error messages.
     public static String typeOf(@Nullable Object value) {
         return switch (value) {
             case null -> "nil";

@@ -3,9 +3,9 @@ package io.panal.core.template;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Splits a template into text and actions, and an action into tokens.
+/// Splits a Go template into literal text and actions, and an action into tokens.
 final class Lexer {
-    /// A piece of the template: text, or the content of `{{ }}`.
+    /// A segment of a template: literal text, or the content of an action in `{{ }}`.
     record Piece(boolean action, String text) {}
 
     private Lexer() {}
@@ -70,8 +70,9 @@ final class Lexer {
         throw TemplateFailure.syntaxError(quote == '"' ? "unterminated quoted string" : "unclosed action");
     }
 
-    /// The tokens of an action: punctuation, quoted strings, numbers, names, and field chains such as `.Spec.Name`.
-    /// Blanks between tokens are kept as one space, because `$x .Name` differs from `$x.Name`.
+    /// Splits an action into tokens: punctuation, quoted strings, numbers, names, and field chains such as
+    /// `.Spec.Name`. Whitespace between tokens is kept as a single space, because `$x .Name` differs from
+    /// `$x.Name`.
     static List<String> tokenize(String action) {
         var words = new ArrayList<String>();
         int i = 0;

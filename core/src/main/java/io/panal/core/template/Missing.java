@@ -1,6 +1,7 @@
 package io.panal.core.template;
 
-/// A map's value for a missing key. It is printed as `<no value>`, but differs from an existing null.
+/// The sentinel that a template gets for a missing map key. Prints as `<no value>`, but differs from an existing
+/// null.
 public enum Missing {
     VALUE
 }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Builds a tree from a template's pieces.
+/// Builds the syntax tree of a Go template from the lexer's pieces.
 final class Parser {
     private static final int NESTING_DEPTH_MAX = 100;
     private static final Pipeline DOT = new Pipeline(List.of(), false, List.of(new Call(List.of(new Operand.Dot()))));
@@ -19,15 +19,18 @@ final class Parser {
     private final Set<String> customFunctions;
     private int position;
     private int depth;
+    /// The action, `end` or `else ...`, that ended the last parsed block; empty at the end of the text.
     private String closedBy = "";
 
-    /// @param customFunctions names of functions besides Go's
+    /// Creates a parser, and splits the template into text and actions.
+    ///
+    /// @param customFunctions the names of the functions available in addition to Go's built-ins
     Parser(String template, Set<String> customFunctions) {
         this.customFunctions = customFunctions;
         this.pieces = Lexer.splitPieces(template);
     }
 
-    /// The named templates (`define`) in the text.
+    /// Returns the named templates that `define` and `block` actions have declared during parsing.
     Map<String, List<TemplatePart>> definitions() {
         return definitions;
     }
@@ -40,7 +43,7 @@ final class Parser {
         return parts;
     }
 
-    /// The parts up to `end`, `else` or the end of the text; [#closedBy] says which.
+    /// Parses parts up to `end`, `else` or the end of the text, and records the terminator in [#closedBy].
     private List<TemplatePart> parseBlock() {
         var parts = new ArrayList<TemplatePart>();
         while (position < pieces.size()) {
@@ -62,7 +65,7 @@ final class Parser {
         return parts;
     }
 
-    /// Keeps a template from using up the stack.
+    /// Rejects nesting deeper than 100 levels, so that a template cannot overflow the stack.
     static void checkDepth(int depth) {
         if (depth > NESTING_DEPTH_MAX) {
             throw TemplateFailure.syntaxError("nested more than " + NESTING_DEPTH_MAX + " times");

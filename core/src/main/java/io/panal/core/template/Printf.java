@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// Go's `fmt.Sprintf` for the useful verbs: `%v %s %q %d %t %f %g %e %x %X %o %b %c %T %%` with flags, width and
-/// precision.
+/// Implements Go's `fmt.Sprintf` for the useful verbs: `%v %s %q %d %t %f %g %e %x %X %o %b %c %T %%` with flags,
+/// width and precision.
 final class Printf {
     private final String format;
     private final List<@Nullable Object> arguments;
@@ -25,9 +25,9 @@ final class Printf {
         return new Printf(format, arguments).run();
     }
 
-    /// The most characters that width and precision can add.
+    /// Returns an upper bound on the characters that a verb's width and precision can add.
     ///
-    /// @param verb what follows a `%`
+    /// @param verb the part of the format string after a `%`
     static long maxPadding(String verb) {
         long total = 0;
         long number = 0;

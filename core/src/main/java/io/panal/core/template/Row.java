@@ -3,14 +3,14 @@ package io.panal.core.template;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// An object with a fixed set of fields. Unlike a map it refuses unknown names, as Go does for a struct.
+/// Template data with a fixed set of fields, like a Go struct. Unlike a map, a row rejects unknown field names.
 ///
-/// @param kind the type's name in this error, such as `*service.serviceContext`
-/// @param fields values by name; a [TemplateFunction] is a method with arguments, such as `.Label "x"`
-/// @param isObject whether its JSON keeps the order of the fields, like the API's objects; a line of a list is
-/// ordered by name
+/// @param kind the type's name in that error, such as `*service.serviceContext`
+/// @param fields the values by name; a [TemplateFunction] is a method with arguments, such as `.Label "x"`
+/// @param isObject whether the JSON form keeps the field order, like the API's objects; otherwise, as for a line
+///     of a listing, fields are sorted by name
 public record Row(String kind, Map<String, @Nullable Object> fields, boolean isObject) {
-    /// A line of a list.
+    /// Creates the data for a line of a listing, whose JSON fields are sorted by name.
     public Row(String kind, Map<String, @Nullable Object> fields) {
         this(kind, fields, false);
     }

@@ -10,11 +10,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// One execution of a template.
+/// The state of a single execution of a Go template: output, variables and work budget.
 ///
-/// Avoid a switch over types here: the first one takes as long as the rest of a short command.
+/// Avoid pattern switches over types here: linking the first such switch takes as long as the rest of a short
+/// command.
 final class TemplateExecution {
 
+    /// The work, in characters, that each evaluation step takes from the budget.
     private static final long STEP_COST = 32;
 
     private final StringBuilder out = new StringBuilder();
@@ -25,11 +27,13 @@ final class TemplateExecution {
     private final WorkBudget budget;
     private int depth;
 
+    /// The mode in which a template is executed.
     enum Mode {
         PLAIN,
-        /// For column headers: added functions leave their text as it is.
+        /// Renders column headers: custom functions return the input text unchanged.
         HEADER,
-        /// Functions are paid for before they run, and a missing key is an error.
+        /// Renders untrusted templates: each function call is charged to the budget in advance, and a missing
+        /// key is an error.
         STRICT
     }
 
@@ -62,7 +66,7 @@ final class TemplateExecution {
         return mode == Mode.HEADER ? Functions.stringArgument(arguments, arguments.size() - 1) : custom.call(arguments);
     }
 
-    /// Pays before a call for the longest text that it can make.
+    /// Charges the work budget, before a function call, for the longest string that the call can produce.
     private void charge(String name, List<@Nullable Object> arguments) {
         for (Object argument : arguments) {
             spend(name.equals("index") ? STEP_COST : STEP_COST + GoText.format(argument).length());
@@ -135,7 +139,8 @@ final class TemplateExecution {
         }
     }
 
-    /// The elements of a range: a map in the order of its keys, a list by index, or a number of steps.
+    /// Returns the entries that `range` iterates over: a map's entries by key, a list's elements by index, or the
+    /// integers below a number.
     private static Map<Object, @Nullable Object> rangeEntries(@Nullable Object over) {
         var entries = new TreeMap<Object, @Nullable Object>();
         if (over instanceof Map<?, ?> map) {

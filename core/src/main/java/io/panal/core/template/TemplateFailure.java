@@ -1,6 +1,6 @@
 package io.panal.core.template;
 
-/// A template is invalid or does not match its data; the message is Go's.
+/// Signals that a Go template is invalid or does not match the data, with Go's error message.
 public final class TemplateFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -17,17 +17,20 @@ public final class TemplateFailure extends RuntimeException {
         return new TemplateFailure("template: :1: " + message, true, "");
     }
 
-    /// For a function whose arguments are invalid.
+    /// Creates a failure of a template's execution, such as invalid arguments to a function.
     public static TemplateFailure executionError(String message) {
         return new TemplateFailure(message, false, "");
     }
 
-    /// @param expression the expression as the template has it
+    /// Creates an execution failure that names the failing expression, in Go's format.
+    ///
+    /// @param expression the expression as written in the template
     static TemplateFailure at(String expression, String message) {
         return new TemplateFailure("executing \"\" at <" + expression + ">: " + message, false, expression);
     }
 
-    /// The failure with its position in the template's text.
+    /// Returns a failure whose message starts with the line and column of the expression in the template's source
+    /// `text`.
     TemplateFailure withPosition(String text) {
         String before = text.substring(0, Math.max(0, text.indexOf(expression)));
         int column = before.length() - before.lastIndexOf('\n') - 1;
@@ -35,7 +38,7 @@ public final class TemplateFailure extends RuntimeException {
         return new TemplateFailure("template: :" + place + ": " + getMessage(), false, expression);
     }
 
-    /// Whether the template itself is invalid, independent of its data.
+    /// Returns whether the template is invalid regardless of the data.
     public boolean isSyntaxError() {
         return isSyntaxError;
     }

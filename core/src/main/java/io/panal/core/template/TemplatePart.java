@@ -3,20 +3,21 @@ package io.panal.core.template;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A parsed template: pieces of text, and actions that can be executed.
+/// An executable node in the syntax tree of a Go template: literal text or an action.
 sealed interface TemplatePart {
-    /// Writes this part.
+    /// Executes this part with `dot` as the current value, and appends any output.
     ///
-    /// @return how it ended, for the surrounding block
+    /// @return the control flow for the enclosing block
     ControlFlow run(TemplateExecution run, @Nullable Object dot);
 
-    /// How a block ended.
+    /// The way in which a template block has ended: normally, by `break` or by `continue`.
     enum ControlFlow {
         REACHED,
         BREAK,
         CONTINUE
     }
 
+    /// Literal text between actions, copied to the output.
     record Text(String text) implements TemplatePart {
         @Override
         public ControlFlow run(TemplateExecution run, @Nullable Object dot) {
@@ -25,6 +26,7 @@ sealed interface TemplatePart {
         }
     }
 
+    /// An action that evaluates a pipeline and prints the result, unless the result is assigned to a variable.
     record Output(Pipeline pipeline) implements TemplatePart {
         @Override
         public ControlFlow run(TemplateExecution run, @Nullable Object dot) {
@@ -36,6 +38,7 @@ sealed interface TemplatePart {
         }
     }
 
+    /// The action `{{if}}`, with an optional `else` branch.
     record If(Pipeline condition, List<TemplatePart> then, List<TemplatePart> otherwise) implements TemplatePart {
         @Override
         public ControlFlow run(TemplateExecution run, @Nullable Object dot) {
@@ -43,6 +46,7 @@ sealed interface TemplatePart {
         }
     }
 
+    /// The action `{{with}}`, which sets dot to a non-empty value, and otherwise runs the `else` branch.
     record With(Pipeline value, List<TemplatePart> then, List<TemplatePart> otherwise) implements TemplatePart {
         @Override
         public ControlFlow run(TemplateExecution run, @Nullable Object dot) {
@@ -51,6 +55,7 @@ sealed interface TemplatePart {
         }
     }
 
+    /// The loop action `{{range}}`, whose `else` branch runs if there are no elements.
     record Range(Pipeline over, List<TemplatePart> body, List<TemplatePart> otherwise) implements TemplatePart {
         @Override
         public ControlFlow run(TemplateExecution run, @Nullable Object dot) {
@@ -58,6 +63,7 @@ sealed interface TemplatePart {
         }
     }
 
+    /// The action `{{template}}`, which executes a named template.
     record Invoke(String name, Pipeline data) implements TemplatePart {
         @Override
         public ControlFlow run(TemplateExecution run, @Nullable Object dot) {
@@ -66,6 +72,7 @@ sealed interface TemplatePart {
         }
     }
 
+    /// The action `{{break}}`, which exits the innermost `range`.
     record Break() implements TemplatePart {
         @Override
         public ControlFlow run(TemplateExecution run, @Nullable Object dot) {
@@ -73,6 +80,7 @@ sealed interface TemplatePart {
         }
     }
 
+    /// The action `{{continue}}`, which skips to the next iteration of the innermost `range`.
     record Continue() implements TemplatePart {
         @Override
         public ControlFlow run(TemplateExecution run, @Nullable Object dot) {
@@ -83,19 +91,22 @@ sealed interface TemplatePart {
     /// Calls joined by `|`, whose result may be assigned to variables.
     record Pipeline(List<String> variables, boolean declares, List<Call> calls) {}
 
+    /// A single command in a pipeline: a function or value, followed by any arguments.
     record Call(List<Operand> words) {}
 
-    /// An operand of a call.
+    /// An expression within a template command: dot, a literal, a field, a variable, a function name or a nested
+    /// pipeline.
     sealed interface Operand {
-        /// Its value.
+        /// Evaluates the operand with `dot` as the current value.
         ///
         /// @param arguments the arguments of the call; only functions and fields accept any
         @Nullable
         Object evaluate(TemplateExecution run, @Nullable Object dot, List<@Nullable Object> arguments);
 
-        /// Its name in error messages.
+        /// Returns the operand's text for error messages.
         String describe();
 
+        /// The operand `.`, which is the template's current value.
         record Dot() implements Operand {
             @Override
             public @Nullable Object evaluate(TemplateExecution run, @Nullable Object dot, List<@Nullable Object> arguments) {
@@ -108,6 +119,7 @@ sealed interface TemplatePart {
             }
         }
 
+        /// A constant operand: a string, a number, a boolean or `nil`.
         record Literal(@Nullable Object constant) implements Operand {
             @Override
             public @Nullable Object evaluate(TemplateExecution run, @Nullable Object dot, List<@Nullable Object> arguments) {
@@ -120,6 +132,7 @@ sealed interface TemplatePart {
             }
         }
 
+        /// A chain of field accesses on the current value, such as `.Spec.Name`.
         record Field(List<String> names) implements Operand {
             @Override
             public @Nullable Object evaluate(TemplateExecution run, @Nullable Object dot, List<@Nullable Object> arguments) {
@@ -132,6 +145,7 @@ sealed interface TemplatePart {
             }
         }
 
+        /// A template variable with optional field accesses, such as `$task.Name`.
         record Variable(String name, List<String> names) implements Operand {
             @Override
             public @Nullable Object evaluate(TemplateExecution run, @Nullable Object dot, List<@Nullable Object> arguments) {
@@ -144,6 +158,7 @@ sealed interface TemplatePart {
             }
         }
 
+        /// The name of a built-in or custom function to call.
         record FunctionName(String name) implements Operand {
             @Override
             public @Nullable Object evaluate(TemplateExecution run, @Nullable Object dot, List<@Nullable Object> arguments) {
@@ -156,6 +171,7 @@ sealed interface TemplatePart {
             }
         }
 
+        /// A parenthesized pipeline with optional field accesses, such as `(index .Ports 0).Name`.
         record Nested(Pipeline pipeline, List<String> names) implements Operand {
             @Override
             public @Nullable Object evaluate(TemplateExecution run, @Nullable Object dot, List<@Nullable Object> arguments) {

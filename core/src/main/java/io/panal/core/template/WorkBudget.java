@@ -1,9 +1,10 @@
 package io.panal.core.template;
 
-/// What several templates may read and write together, in characters.
+/// Limits the characters that a group of untrusted templates may read and write together.
 public final class WorkBudget {
     private long remaining;
 
+    /// Creates a budget that fails a template's execution after `characters` units of work.
     public WorkBudget(long characters) {
         remaining = characters;
     }

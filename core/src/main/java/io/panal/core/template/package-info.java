@@ -1,7 +1,7 @@
-/// Go's text templates, for the docker client's `--format` and for the values of tasks.
+/// Implements Go's text templates, for the Docker client's `--format` and for placeholders in task specs.
 ///
-/// **Invariant:** converts template and data to text; reads nothing else and calls only the functions in this
-/// package and those that it is given.
+/// **Invariant:** converts a template and data to text; reads nothing else, and calls only this package's
+/// functions and the functions that the caller supplies.
 @NullMarked
 package io.panal.core.template;
 

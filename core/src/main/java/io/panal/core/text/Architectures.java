@@ -2,11 +2,11 @@ package io.panal.core.text;
 
 import java.util.Locale;
 
-/// Names of processors.
+/// Normalizes the names of CPU architectures.
 public final class Architectures {
     private Architectures() {}
 
-    /// Converts the kernel's or Java's name to that of Go and of images: `amd64`, `arm64`.
+    /// Converts the kernel's or Java's architecture name to the name used by Go and by images: `amd64`, `arm64`.
     public static String toGoName(String name) {
         return switch (name.toLowerCase(Locale.ROOT)) {
             case "x86_64" -> "amd64";

@@ -2,7 +2,7 @@ package io.panal.core.text;
 
 import java.util.Optional;
 
-/// Booleans in Go's format.
+/// Parses booleans in Go's format.
 public final class Booleans {
     private Booleans() {}
 
@@ -15,12 +15,12 @@ public final class Booleans {
         };
     }
 
-    /// For places where an invalid text counts as false.
+    /// Returns whether the string is a Go spelling of true. An invalid string counts as false.
     public static boolean isTrue(String text) {
         return parse(text).orElse(false);
     }
 
-    /// Go's error message for a text that [#parse] refuses.
+    /// Returns Go's error message for a string that [#parse] rejects.
     public static String parseError(String text) {
         return "strconv.ParseBool: parsing \"" + text + "\": invalid syntax";
     }

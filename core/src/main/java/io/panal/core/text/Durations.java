@@ -7,19 +7,23 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Durations in Go's format: `1m30s`, `.5s`, `0`.
+/// Parses and formats durations in Go's format: `1m30s`, `.5s`, `0`.
 public final class Durations {
     private static final long SECOND = 1_000_000_000L;
     private static final long HOUR = 3600 * SECOND;
-    /// A number and its unit. More digits than these say nothing, and would only take time.
+    /// Matches a number and a unit within a duration. The digits are limited, because further digits add no
+    /// information and only cost time.
     private static final Pattern NUMBER_WITH_UNIT =
             Pattern.compile("([0-9]{1,40}+(?:\\.[0-9]{0,40}+)?|\\.[0-9]{1,40}+)([^0-9.]*+)");
 
     private Durations() {}
 
+    /// The outcome of parsing a duration.
     private sealed interface Result {
+        /// A successfully parsed duration.
         record Valid(Duration duration) implements Result {}
 
+        /// A parse failure, with the reason in Go's wording.
         record Invalid(String reason) implements Result {}
     }
 
@@ -30,12 +34,12 @@ public final class Durations {
         return read(text, false) instanceof Result.Valid(Duration duration) ? Optional.of(duration) : Optional.empty();
     }
 
-    /// Like [#parse], with the units `d` and `w` of compose files.
+    /// Parses a duration like [#parse], and also accepts the units `d` and `w` of compose files.
     public static Optional<Duration> parseWithDays(String text) {
         return read(text, true) instanceof Result.Valid(Duration duration) ? Optional.of(duration) : Optional.empty();
     }
 
-    /// Go's error message; empty if [#parse] accepts the text.
+    /// Returns Go's error message for an invalid duration; empty if [#parse] accepts the string.
     public static Optional<String> parseError(String text) {
         return read(text, false) instanceof Result.Invalid(String reason)
                 ? Optional.of("time: " + reason + " \"" + text + "\"")
@@ -69,7 +73,7 @@ public final class Durations {
                 : new Result.Invalid("invalid duration");
     }
 
-    /// @return 0 for an unknown unit
+    /// Returns the length of a unit such as `ms` in nanoseconds; 0 for an unknown unit.
     private static long nanosOf(String unit, boolean hasDays) {
         return switch (unit) {
             case "ns" -> 1;
@@ -84,7 +88,7 @@ public final class Durations {
         };
     }
 
-    /// Writes nanoseconds as Go does: `2160h0m0s`, `1.5s`, `500ms`, `0s`.
+    /// Formats nanoseconds as Go does: `2160h0m0s`, `1.5s`, `500ms`, `0s`.
     public static String format(long nanos) {
         String sign = nanos < 0 ? "-" : "";
         long size = Math.abs(Math.max(nanos, -Long.MAX_VALUE));

@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The ports of a container, as images and clients write them: `80`, `80/TCP`, `8000-8010/udp`.
+/// Parses a container's exposed ports, as written in images and by clients: `80`, `80/TCP`, `8000-8010/udp`.
 public final class ExposedPorts {
     public static final List<String> PROTOCOLS = List.of("tcp", "udp", "sctp");
 
@@ -21,21 +21,21 @@ public final class ExposedPorts {
 
     private ExposedPorts() {}
 
-    /// Both ends belong to the range.
+    /// A range of port numbers, including both ends.
     public record Range(int first, int last) {}
 
-    /// The protocol in lower case, known or not; `tcp` if the text names none.
+    /// Returns the lower-case protocol of a port string, without validation; `tcp` if the string names none.
     public static String protocol(String port) {
         String[] parts = port.split("/", 2);
         return parts.length < 2 || parts[1].isEmpty() ? "tcp" : parts[1].toLowerCase(Locale.ROOT);
     }
 
-    /// The same text with its [#protocol].
+    /// Returns the port string with an explicit, lower-case [#protocol], such as `80/tcp` for `80`.
     public static String normalize(String port) {
         return port.split("/", 2)[0] + "/" + protocol(port);
     }
 
-    /// The numbers before the protocol; empty if they are no port and no range of ports.
+    /// Parses the port or port range before the protocol; empty if the numbers are invalid.
     public static Optional<Range> range(String port) {
         Matcher numbers = NUMBERS.matcher(port.split("/", 2)[0]);
         if (!numbers.matches()) {
@@ -46,9 +46,10 @@ public final class ExposedPorts {
         return first <= last && last <= LAST_PORT ? Optional.of(new Range(first, last)) : Optional.empty();
     }
 
-    /// Each port that an image or its container exposes, once, as `number/protocol`.
+    /// Returns the distinct ports that an image or the container exposes, as `number/protocol`, with ranges
+    /// expanded.
     ///
-    /// A text that names no port is left out, because Docker starts such a container too.
+    /// Invalid entries are ignored, because Docker starts such a container too.
     public static List<String> expandAll(Collection<String> imagePorts, Collection<String> containerPorts) {
         Map<String, BitSet> exposed = new TreeMap<>();
         Stream.concat(imagePorts.stream(), containerPorts.stream())

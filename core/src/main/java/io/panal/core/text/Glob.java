@@ -5,32 +5,32 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.function.IntPredicate;
 
-/// A pattern with wildcards, for paths or values of variables.
+/// A wildcard pattern for paths or for the values of variables.
 ///
-/// It follows all possible matches at once, character by character, so the time grows only with the lengths of
-/// text and pattern. Java's regular expressions try the matches one after another, which takes exponential time
-/// for some patterns.
+/// Matching simulates an NFA, following all possible matches at once, so the time grows only with the lengths of
+/// text and pattern. Java's regular expressions backtrack, which takes exponential time for some patterns.
 public final class Glob {
-    /// Each character becomes objects.
+    /// Limits the length of a pattern, because compiling allocates objects for each character.
     private static final int PATTERN_CHARACTERS_MAX = 1 << 16;
 
     private final List<Part> parts;
 
+    /// An element of a compiled glob pattern, and a state of the matching automaton.
     private sealed interface Part {
-        /// One character.
+        /// Matches exactly one character that satisfies the predicate.
         record One(IntPredicate fits) implements Part {}
 
-        /// Any number of characters, including none.
+        /// Matches zero or more characters that satisfy the predicate.
         record Many(IntPredicate fits) implements Part {}
 
-        /// The next `count` parts may be left out, all together.
+        /// Makes the next `count` parts of the pattern optional as a group.
         record OptionalGroup(int count) implements Part {}
     }
 
-    /// Positions in a text, in code points.
+    /// The start (inclusive) and end (exclusive) of a match, in code points.
     private record Span(int start, int end) {}
 
-    /// A pattern is invalid. Users may see the message.
+    /// Signals an invalid glob pattern. The message is suitable for users.
     public static final class Malformed extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -62,7 +62,10 @@ public final class Glob {
         return new Part.One(letter -> letter == expected);
     }
 
-    /// A pattern for a variable's value: `*` and `?` match any character, and a backslash escapes the next one.
+    /// Compiles a pattern for a variable's value: `*` and `?` match any characters, and a backslash escapes the
+    /// next character.
+    ///
+    /// @throws Malformed if the pattern is too long
     public static Glob compileForText(String pattern) throws Malformed {
         List<Part> parts = new ArrayList<>();
         int[] letters = toCodePoints(pattern);
@@ -81,9 +84,11 @@ public final class Glob {
         return new Glob(parts);
     }
 
-    /// A pattern for paths: `*` and `?` do not match slashes, `**` matches any number of directories.
+    /// Compiles a pattern for paths: `*` and `?` do not match slashes, and `**` matches any number of directories.
     ///
     /// Source: Go's `path/filepath.Match`, and the Dockerfile reference for `**`.
+    ///
+    /// @throws Malformed if the pattern is too long or has an invalid character class
     public static Glob compileForPath(String pattern) throws Malformed {
         List<Part> parts = new ArrayList<>();
         int[] letters = toCodePoints(pattern);
@@ -117,7 +122,7 @@ public final class Glob {
         return new Glob(parts);
     }
 
-    /// Characters in brackets, such as `[a-z_]` or `[^0-9]`.
+    /// Parses a character class in brackets, such as `[a-z_]` or `[^0-9]`.
     private static final class CharacterClassParser {
         private final String pattern;
         private final int[] letters;
@@ -129,7 +134,8 @@ public final class Glob {
             this.at = at;
         }
 
-        /// Reads until after the closing bracket.
+        /// Parses the character class up to and including the closing bracket, and returns the matching
+        /// predicate.
         IntPredicate read() throws Malformed {
             boolean isNegated = peek() == '^';
             at += isNegated ? 1 : 0;
@@ -163,7 +169,7 @@ public final class Glob {
         }
     }
 
-    /// Adds the parts that can be reached without reading a character.
+    /// Adds to a set of automaton states all states that are reachable without consuming a character.
     private void addEpsilonClosure(BitSet next) {
         for (int i = next.nextSetBit(0); i >= 0 && i < parts.size(); i = next.nextSetBit(i + 1)) {
             switch (parts.get(i)) {
@@ -177,7 +183,9 @@ public final class Glob {
         }
     }
 
-    /// @param next receives the parts that may follow the character
+    /// Advances the automaton's active states by a character.
+    ///
+    /// @param next the set that receives the states after the character
     private void step(BitSet current, int letter, BitSet next) {
         next.clear();
         for (int i = current.nextSetBit(0); i >= 0 && i < parts.size(); i = current.nextSetBit(i + 1)) {
@@ -190,7 +198,8 @@ public final class Glob {
         addEpsilonClosure(next);
     }
 
-    /// The ends of all matches that begin at a position, or at any later one.
+    /// Returns the end positions of all matches that begin at `from`, or also at any later position if
+    /// `isAnywhere` is set.
     private BitSet matchEnds(int[] text, int from, boolean isAnywhere) {
         BitSet first = new BitSet(parts.size() + 1);
         first.set(0);
@@ -213,12 +222,13 @@ public final class Glob {
         }
     }
 
+    /// Returns whether the pattern matches the whole string.
     public boolean matches(String text) {
         int[] letters = text.codePoints().toArray();
         return matchEnds(letters, 0, false).get(letters.length);
     }
 
-    /// Whether the pattern matches a path or a directory above it.
+    /// Returns whether the pattern matches a path or any parent directory of the path.
     public boolean matchesPathOrParent(String path) {
         int[] letters = path.codePoints().toArray();
         return matchEnds(letters, 0, false).stream()
@@ -233,7 +243,8 @@ public final class Glob {
         return back;
     }
 
-    /// Removes the beginning or end that the pattern matches: the shortest or the longest. Not for paths.
+    /// Removes the shortest or longest matching prefix, or suffix if `isEnd` is set, like the shell's `#` and `%`
+    /// expansions. Not for path patterns.
     public String trimMatch(String value, boolean isEnd, boolean isLongest) {
         int[] letters = value.codePoints().toArray();
         BitSet fitting = isEnd ? new Glob(parts.reversed()).matchEnds(reverse(letters), 0, false) : matchEnds(letters, 0, false);
@@ -244,8 +255,8 @@ public final class Glob {
         return new String(letters, isEnd ? 0 : length, letters.length - length);
     }
 
-    /// Finds matches from left to right. Source: Go's `regexp.ReplaceAll`, which allows no empty match directly
-    /// after another match.
+    /// Finds the first or all matches, from left to right. Follows Go's `regexp.ReplaceAll`, which allows no empty
+    /// match directly after another match.
     private List<Span> findMatches(int[] text, boolean isAll) {
         BitSet endsOfReversed = new Glob(parts.reversed()).matchEnds(reverse(text), 0, true);
         List<Span> found = new ArrayList<>();
@@ -266,12 +277,12 @@ public final class Glob {
         return found;
     }
 
-    /// The number of matches that [#replace] would replace. Not for paths.
+    /// Returns the number of matches that [#replace] would replace. Not for path patterns.
     public int count(String value) {
         return findMatches(value.codePoints().toArray(), true).size();
     }
 
-    /// Replaces the first match, or all of them. Not for paths.
+    /// Returns `value` with the first match, or all matches, replaced. Not for path patterns.
     public String replace(String value, String replacement, boolean isAll) {
         int[] letters = value.codePoints().toArray();
         StringBuilder text = new StringBuilder();

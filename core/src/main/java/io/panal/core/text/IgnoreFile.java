@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
-/// Reads `.dockerignore`. The client matches the patterns and expects them as clean paths.
+/// Parses `.dockerignore` files. The client does the matching, and expects the patterns as normalized paths.
 ///
 /// Source: moby/patternmatcher, `ignorefile`.
 public final class IgnoreFile {
@@ -13,6 +13,8 @@ public final class IgnoreFile {
 
     private IgnoreFile() {}
 
+    /// Returns the normalized patterns of a `.dockerignore` file, without comments or blank lines. Exceptions keep
+    /// the leading `!`.
     public static List<String> patterns(String text) {
         List<String> patterns = new ArrayList<>();
         String whole = text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
@@ -27,7 +29,7 @@ public final class IgnoreFile {
         return patterns;
     }
 
-    /// Removes dots, doubled slashes and a leading slash.
+    /// Normalizes a path: resolves `.` and `..`, and removes doubled slashes and a leading slash.
     private static String clean(String path) {
         Deque<String> parts = new ArrayDeque<>();
         for (String part : path.split("/+", -1)) {

@@ -2,8 +2,8 @@ package io.panal.core.text;
 
 import java.util.Locale;
 
-/// The short and the full form of an image's name, by docker's rules. Checks nothing, so that invalid names can be
-/// shown too.
+/// Converts between the short and the fully qualified form of an image reference, by Docker's rules. Validates
+/// nothing, so that invalid names can be displayed too.
 public final class ImageNames {
     /// The registry for names without a host.
     public static final String DEFAULT_DOMAIN = "docker.io";
@@ -12,14 +12,15 @@ public final class ImageNames {
 
     private ImageNames() {}
 
-    /// The registry of a name. The first part is a host if it contains a dot, a colon or a capital letter, or is
-    /// `localhost`.
+    /// Returns the registry of an image reference. The first component counts as a host if equal to `localhost`,
+    /// or if containing a dot, a colon or a capital letter.
     public static String domain(String name) {
         String host = explicitHost(name);
         return host.isEmpty() || host.equals("index.docker.io") ? DEFAULT_DOMAIN : host;
     }
 
-    /// What follows the registry in the full form: `library/nginx:1.27` for `nginx:1.27`.
+    /// Returns the part of the fully qualified reference after the registry: `library/nginx:1.27` for
+    /// `nginx:1.27`.
     public static String remainder(String name) {
         String rest = explicitHost(name).isEmpty() ? name : name.substring(name.indexOf('/') + 1);
         return domain(name).equals(DEFAULT_DOMAIN) && !rest.contains("/") ? OFFICIAL + rest : rest;
@@ -34,12 +35,12 @@ public final class ImageNames {
         return isHost ? first : "";
     }
 
-    /// `docker.io/library/nginx:1.27` for `nginx:1.27`.
+    /// Returns the fully qualified reference: `docker.io/library/nginx:1.27` for `nginx:1.27`.
     public static String full(String name) {
         return domain(name) + "/" + remainder(name);
     }
 
-    /// The name as users write it: `nginx:1.27` for `docker.io/library/nginx:1.27`.
+    /// Returns the short form that users write: `nginx:1.27` for `docker.io/library/nginx:1.27`.
     public static String familiar(String name) {
         if (!domain(name).equals(DEFAULT_DOMAIN)) {
             return name;
@@ -49,27 +50,28 @@ public final class ImageNames {
         return isOfficial ? rest.substring(OFFICIAL.length()) : rest;
     }
 
-    /// The name in docker's tables: familiar, and without the digest if it has a tag.
+    /// Returns the reference as in Docker's tables: the short form, without the digest if there is a tag.
     public static String displayName(String name) {
         return hasTag(name) ? withoutDigest(name) : familiar(name);
     }
 
-    /// The familiar name without its digest.
+    /// Returns the short form of an image reference, without any digest.
     public static String withoutDigest(String name) {
         return familiar(beforeDigest(name));
     }
 
-    /// The name without tag and digest.
+    /// Returns an image reference without tag and digest.
     public static String repository(String name) {
         String tagged = beforeDigest(name);
         return hasTag(name) ? tagged.substring(0, tagged.lastIndexOf(':')) : tagged;
     }
 
-    /// Adds the tag `latest` if the name has neither tag nor digest.
+    /// Returns the reference with the tag `latest` added if there is neither a tag nor a digest.
     public static String withDefaultTag(String name) {
         return name.isEmpty() || hasTag(name) || hasDigest(name) ? name : name + ":latest";
     }
 
+    /// Returns whether an image reference is pinned by a digest, as in `nginx@sha256:...`.
     public static boolean hasDigest(String name) {
         return name.contains("@");
     }

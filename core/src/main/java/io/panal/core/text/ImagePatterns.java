@@ -2,17 +2,19 @@ package io.panal.core.text;
 
 import java.util.List;
 
-/// The patterns of `docker images NAME`. As in Go's `path.Match`, a star matches anything but a slash.
+/// Filters image names by the patterns of `docker images NAME`. As in Go's `path.Match`, a star matches anything
+/// but a slash.
 public record ImagePatterns(List<String> patterns) {
     public ImagePatterns {
         patterns = List.copyOf(patterns);
     }
 
-    /// The names of an image that a list shows: those that match, and the digests in their repositories.
+    /// Returns the names of an image to include in a listing: the matching tags, and the digests in the matching
+    /// repositories.
     ///
-    /// The client prints a line for each other repository that it finds among the digests.
+    /// Other digests are omitted, because the client would print a line for each further repository.
     ///
-    /// @param names short names, each with a tag or a digest
+    /// @param names the short names, each with a tag or a digest
     public List<String> filterNames(List<String> names) {
         List<String> repositories = names.stream()
                 .filter(this::matches)

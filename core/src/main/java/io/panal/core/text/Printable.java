@@ -2,37 +2,40 @@ package io.panal.core.text;
 
 import java.util.regex.Pattern;
 
-/// Removes control characters from texts that quote a stranger, because terminals obey them.
+/// Sanitizes untrusted strings for display, by removing the control characters that terminals would interpret.
 public final class Printable {
     private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}&&[^\\n\\t]]");
     private static final Pattern CONTROLS_AND_BREAKS = Pattern.compile("\\p{Cc}+");
-    /// The second form is a password with a slash that nobody has escaped.
+    /// Matches the `user:password@` part of a URL. The second alternative matches a password with an unescaped
+    /// slash.
     private static final Pattern URL_CREDENTIALS =
             Pattern.compile("://(?!git@)(?:[^/\\s]*|[^/\\s:]*:(?!\\d+/)[^\\s:]*)@(?!sha256:)");
 
     private Printable() {}
 
-    /// Hides the password of each URL, and its user, which may be a token.
+    /// Redacts the password in each URL of a string, and also the user name, which may be a token.
     public static String withoutLogins(String text) {
         return URL_CREDENTIALS.matcher(text).replaceAll("://xxxxx@");
     }
 
-    /// Keeps line feeds and tabs, and shows the other control characters as `?`.
+    /// Sanitizes multi-line text: keeps line feeds and tabs, and replaces other control characters with `?`.
     public static String lines(String text) {
         return CONTROL.matcher(text.replace("\r\n", "\n")).replaceAll("?");
     }
 
-    /// Replaces each run of control characters with a space.
+    /// Sanitizes a string to a single line, by replacing each run of control characters with a space.
     public static String line(String text) {
         return CONTROLS_AND_BREAKS.matcher(text).replaceAll(" ");
     }
 
-    /// Like [#lines(String)]; a longer text is cut and ends in three dots.
+    /// Sanitizes multi-line text like [#lines(String)]. Longer text is truncated to `charactersMax` plus three
+    /// dots.
     public static String lines(String text, int charactersMax) {
         return lines(truncate(text, charactersMax));
     }
 
-    /// Like [#line(String)]; a longer text is cut and ends in three dots.
+    /// Sanitizes a string to a single line like [#line(String)]. A longer string is truncated to `charactersMax`
+    /// plus three dots.
     public static String line(String text, int charactersMax) {
         return line(truncate(text, charactersMax));
     }

@@ -4,10 +4,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Splits a command like a shell: at blanks that are not quoted or escaped. Expands nothing.
+/// Splits a command line into words like a shell, at whitespace that is not quoted or escaped. Performs no
+/// expansion.
 public final class ShellWords {
     private ShellWords() {}
 
+    /// Splits a command line into words, and removes quotes and escapes.
+    ///
     /// @return empty if a quote is not closed
     public static Optional<List<String>> split(String text) {
         List<String> words = new ArrayList<>();

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Sizes in Docker's formats (its library go-units).
+/// Parses and formats byte sizes as Docker's library go-units does.
 public final class Sizes {
     private static final Pattern SIZE =
             Pattern.compile("(\\+?(?:[0-9]++\\.?[0-9]*+|\\.[0-9]++)(?:e[-+]?[0-9]++)?) ?(?:([kmgtp])(?:i?b)?|b)?");
@@ -30,17 +30,17 @@ public final class Sizes {
         return bytes < 0x1p63 ? Optional.of((long) bytes) : Optional.empty();
     }
 
-    /// Powers of 1024 with four digits: `23.54GiB`.
+    /// Formats a size in powers of 1024, with four significant digits: `23.54GiB`.
     public static String binary(long bytes) {
         return formatWithUnit(bytes, 1024, BINARY, 4);
     }
 
-    /// Powers of 1000 with three digits: `4.26MB`.
+    /// Formats a size in powers of 1000, with three significant digits: `4.26MB`.
     public static String decimal(long bytes) {
         return decimal(bytes, 3);
     }
 
-    /// Powers of 1000 with this number of digits.
+    /// Formats a size in powers of 1000, with `digits` significant digits.
     public static String decimal(long bytes, int digits) {
         return formatWithUnit(bytes, 1000, DECIMAL, digits);
     }

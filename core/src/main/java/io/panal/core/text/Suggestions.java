@@ -5,25 +5,28 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/// Suggests a known word for a misspelt one.
+/// Builds "did you mean" suggestions for misspelled words.
 public final class Suggestions {
     private Suggestions() {}
 
-    /// Returns Docker's ` (did you mean X?)`, or an empty text if no known word is within two mistakes.
+    /// Returns Docker's ` (did you mean X?)`, or an empty string if no known word is within an edit distance of
+    /// two.
     public static String of(String word, Collection<String> known) {
         return nearest(word, new TreeSet<>(known), 2)
                 .map(" (did you mean %s?)"::formatted)
                 .orElse("");
     }
 
-    /// The same question for messages about compose files, where one letter in three may be wrong.
+    /// Returns a "did you mean" suffix for messages about compose files, tolerating an error in every third
+    /// letter; an empty string if no known word is close.
     public static String forComposeMessage(String word, Collection<String> known) {
         return nearest(word, known, (Math.min(word.length(), 12) + 1) / 3)
                 .map("; did you mean `%s`?"::formatted)
                 .orElse("");
     }
 
-    /// A mistake is a letter that is wrong, missing, added, or swapped with the next one.
+    /// Returns the known word with the smallest edit distance, ignoring case; empty if none is within
+    /// `distanceMax`. An edit is a letter that is wrong, missing, added, or swapped with the next letter.
     public static Optional<String> nearest(String word, Collection<String> known, int distanceMax) {
         Optional<String> nearest = Optional.empty();
         int least = distanceMax + 1;

@@ -1,7 +1,7 @@
-/// Small values as Docker and Go write them: durations, sizes, booleans, image names and words.
+/// Parses and formats small values as Docker and Go do: durations, sizes, booleans, image names and shell words.
 ///
-/// **Invariant:** all modules read and write such a value here, so a text means the same everywhere. A caller adds
-/// only its own error message.
+/// **Invariant:** all modules parse and format such values here, so a string has the same meaning everywhere. A
+/// caller adds only the error message.
 @NullMarked
 package io.panal.core.text;
 

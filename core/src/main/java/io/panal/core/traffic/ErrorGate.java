@@ -21,22 +21,26 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/// Fails an update whose new tasks answer far more 5xx than the old ones; see [Label#UPDATE_MAX_5XX].
+/// Fails a rolling update whose new tasks respond with far more 5xx than the old tasks; see
+/// [Label#UPDATE_MAX_5XX].
 public final class ErrorGate {
     private static final Duration MONITOR_MIN = Duration.ofSeconds(30);
     private static final Duration DELAY_MIN = Duration.ofSeconds(20);
-    /// More than lies between two reports of a node, so that one burst decides nothing.
+    /// The time for which errors must persist before an update fails. Longer than the interval between a node's
+    /// reports, so that a single burst decides nothing.
     private static final Duration ERROR_DURATION_MIN = Duration.ofSeconds(8);
 
     private static final double HALF_LIFE_MILLIS = 20_000;
     private static final int SAMPLE_SIZE_MIN = 5;
 
-    /// Kept for every routed service, because the label may come with the update, and the old task may stop first.
+    /// The error rate of each service before an update. Kept for every service with routes, because the update may
+    /// add the label, and the old task may stop first.
     private final Map<Id<Service>, Baseline> baselines = new TreeMap<>();
 
     private final Map<Id<Service>, Trial> trials = new TreeMap<>();
 
-    /// The answers of the old tasks; later ones weigh more.
+    /// The request and error counts of a service's old tasks, with exponential decay so that recent requests weigh
+    /// more.
     private record Baseline(double requests, double errors, Instant at) {
         Baseline decayAndAdd(Baseline next) {
             double weight =
@@ -45,7 +49,7 @@ public final class ErrorGate {
         }
     }
 
-    /// The answers of one update's new tasks, by the node whose proxy has seen them.
+    /// The request outcomes of the new tasks during an update, by the node whose proxy has reported the requests.
     private static final class Trial {
         final Instant startedAt;
         final Map<Id<Node>, RequestCounts> countsByNode = new TreeMap<>();
@@ -64,7 +68,9 @@ public final class ErrorGate {
         }
     }
 
-    /// Gives an update with the label the time to be judged, between its steps and after the last.
+    /// Returns the update config with a delay of at least 20 s and a monitor period of at least 30 s, if the
+    /// service has routes and a 5xx limit. The error rate needs that time to show, between steps and after the
+    /// last step.
     public static UpdateConfig withMinimumMonitorTime(UpdateConfig config, Service service, View view) {
         if (service.spec().settings().find(Label.UPDATE_MAX_5XX).isEmpty()
                 || Routes.of(service.spec(), view).isEmpty()) {
@@ -77,7 +83,8 @@ public final class ErrorGate {
         return configured.filter(time -> time.compareTo(minimum) > 0).orElse(minimum);
     }
 
-    /// Why the service's update has failed; continues "due to".
+    /// Returns why the service's running update has exceeded the 5xx limit, as a phrase that continues "due to";
+    /// empty if the update has not failed.
     public Optional<String> failure(Service service) {
         return trialOf(service).flatMap(trial -> trial.failure);
     }
@@ -93,7 +100,9 @@ public final class ErrorGate {
                 .flatMap(Service.UpdateStatus::startedAt);
     }
 
-    /// @return the services whose updates fail by this report
+    /// Adds a node's request counts to the baselines and to the running updates.
+    ///
+    /// @return the services whose update has failed as a result of this report
     public List<Id<Service>> recordTraffic(Id<Node> node, TrafficReport report, View view, Instant now) {
         Map<Id<Service>, RequestCounts> ofNewTasks = new TreeMap<>();
         for (TrafficReport.OfTask entry : report.tasks()) {
@@ -109,7 +118,7 @@ public final class ErrorGate {
             if (isCurrent && isUpdating) {
                 ofNewTasks.merge(service.get().id(), counts, RequestCounts::plus);
             } else if (isUpdating || isCurrent != isPaused(service.get())) {
-                // The tasks of a failed update must not excuse the next one.
+                // The tasks of a failed update must not raise the baseline for the next update.
                 baselines.merge(
                         service.get().id(),
                         new Baseline((double) counts.requests(), (double) counts.errors(), now),
@@ -150,7 +159,10 @@ public final class ErrorGate {
         }
     }
 
-    /// One worker's proxy may get all requests. But if it does not run the service, other nodes overrule it.
+    /// Returns whether the other nodes' counts overrule the node that reports the most errors.
+    ///
+    /// A single worker's proxy may get all requests, so a single report can suffice. Only a worker that does not
+    /// run the service can be overruled.
     private boolean isContradicted(Trial trial, Service service, View view) {
         Id<Node> topReporter = Collections.max(
                         trial.countsByNode.entrySet(),
@@ -164,6 +176,7 @@ public final class ErrorGate {
                         .noneMatch(task -> task.isLive() && task.nodeId().equals(Optional.of(topReporter)));
     }
 
+    /// Returns whether the 5xx rate exceeds the baseline by more than both the label's limit and a noise margin.
     /// The more the old tasks failed, the more two samples differ by chance.
     private boolean exceedsErrorLimit(RequestCounts counts, Service service) {
         double old = baselineErrorRate(service);
@@ -182,7 +195,7 @@ public final class ErrorGate {
                 .orElse(0.0);
     }
 
-    /// Forgets removed services and ended updates.
+    /// Discards the statistics of removed services and finished updates.
     public void evictStale(View view) {
         baselines.keySet().removeIf(id -> view.services().find(id).isEmpty());
         trials.keySet()

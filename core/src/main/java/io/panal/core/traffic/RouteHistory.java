@@ -15,10 +15,11 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
-/// The requests of one route, as far as this leader has heard of them. Times are those of the state's stamps.
+/// The request statistics and failure state of a route, as reported to this leader. Times use the same clock as
+/// the cluster state's timestamps.
 ///
-/// @param hour the steps with requests, the oldest first
-/// @param recent the last ticks with requests, so that a quiet route is judged over a longer time
+/// @param hour the 15-second steps that had requests, oldest first
+/// @param recent the last ticks that had requests, so that a quiet route is evaluated over a longer time
 public record RouteHistory(RequestCounts total, List<Sample> hour, List<Sample> recent, Optional<Failure> failure) {
     static final RouteHistory NONE = new RouteHistory(RequestCounts.NONE, List.of(), List.of(), Optional.empty());
 
@@ -30,23 +31,29 @@ public record RouteHistory(RequestCounts total, List<Sample> hour, List<Sample> 
     private static final int TICKS_OF_RECOVERY = 5;
     private static final Duration FAILURE_DURATION_MIN = Duration.ofSeconds(25);
     private static final Duration RETENTION = Duration.ofMinutes(5);
-    /// From a request's end until its tick.
+    /// The time from the end of a request to the tick that counts the request.
     private static final Duration REPORT_DELAY = Duration.ofSeconds(10);
-    /// A monitor that asks once a minute keeps a failure open.
+    /// The time without new errors after which a route's failure ends. Long enough that a monitor which polls once
+    /// a minute keeps the failure open.
     private static final Duration FAILURE_TIMEOUT = Duration.ofSeconds(75);
 
     private static final int FAILED_REQUESTS_MIN = 10;
     private static final double BAD_SHARE = 0.1;
     private static final double CRITICAL_SHARE = 0.5;
-    /// Some clients always leave, and many leave a long poll.
+    /// The share of abandoned requests below which client timeouts are not failures, because some clients always
+    /// disconnect.
     private static final double TOLERATED_TIMEOUT_SHARE = 0.25;
 
+    /// The tolerated share of abandoned requests on a route with long polls, from which many clients disconnect.
     private static final double TOLERATED_LONG_POLL_TIMEOUT_SHARE = 0.9;
 
+    /// The request counts of a route for the interval that ends at `at`.
     public record Sample(Instant at, RequestCounts counts) {}
 
-    /// @param last when the leader last heard of it
-    /// @param counts the latest requests until then
+    /// An ongoing period in which too many requests to a route fail.
+    ///
+    /// @param last the time of the last report that confirmed the failure
+    /// @param counts the most recent requests up to that time
     public record Failure(Instant since, Instant last, RequestCounts counts, boolean isCritical) {}
 
     public RouteHistory {
@@ -54,6 +61,8 @@ public record RouteHistory(RequestCounts total, List<Sample> hour, List<Sample> 
         recent = List.copyOf(recent);
     }
 
+    /// Returns the history with another tick's requests added and the failure state updated.
+    ///
     /// @param counts the requests since the last tick
     RouteHistory withTick(RequestCounts counts, Instant now) {
         if (failure.filter(known -> known.last().plus(FAILURE_TIMEOUT).isBefore(now))
@@ -71,7 +80,8 @@ public record RouteHistory(RequestCounts total, List<Sample> hour, List<Sample> 
         return new RouteHistory(total.plus(counts), steps, ticks, failure).evaluateFailure(now);
     }
 
-    /// Failures say nothing about tasks that have all started since, so they do not outlast an outage.
+    /// Returns the history without the failures that predate all running tasks. Such failures say nothing about
+    /// the new tasks, and must not outlast an outage.
     public RouteHistory sinceCurrentTasksStarted(Service service, View view) {
         if (failure.isEmpty() && failedShare(totalOf(recent), 0) == 0) {
             return this;
@@ -93,7 +103,9 @@ public record RouteHistory(RequestCounts total, List<Sample> hour, List<Sample> 
         return new RouteHistory(total, hour, List.of(), Optional.empty());
     }
 
-    /// A failure ends, or becomes less severe, only at half the share at which it began, so that it does not flap.
+    /// Returns the history with a failure opened, updated or closed according to the recent error rate.
+    ///
+    /// To prevent flapping, a failure ends or becomes less severe only at half the starting threshold.
     private RouteHistory evaluateFailure(Instant now) {
         double toleratedTimeouts = totalOf(samplesSince(now.minus(RETENTION), hour)).slow() > 0 ? TOLERATED_LONG_POLL_TIMEOUT_SHARE : TOLERATED_TIMEOUT_SHARE;
         RequestCounts latest = totalOf(last(TICKS_OF_RECOVERY, recent));
@@ -123,12 +135,13 @@ public record RouteHistory(RequestCounts total, List<Sample> hour, List<Sample> 
         return counts.share(counts.errors()) + (timeouts >= toleratedTimeouts ? timeouts : 0);
     }
 
-    /// The last five minutes.
+    /// Returns the route's request counts for the last five minutes.
     public RequestCounts recentTotals(Instant now) {
         return totalOf(samplesSince(now.minus(RETENTION), hour));
     }
 
-    /// The complete steps of 15 s from the first request of the last hour on, the oldest first.
+    /// Returns the request counts of each completed 15-second step since the first request of the last hour,
+    /// oldest first.
     public List<RequestCounts> steps(Instant now) {
         NavigableMap<Long, RequestCounts> known = new TreeMap<>();
         hour.forEach(sample -> known.put(stepIndex(sample.at()), sample.counts()));

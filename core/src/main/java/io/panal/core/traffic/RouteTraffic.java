@@ -21,20 +21,23 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/// Adds up what the nodes report about each route. Without requests and failures it never wakes the leader.
+/// Aggregates the nodes' request counts into a history for each route. Without requests and failures, the leader
+/// is never woken for this work.
 public final class RouteTraffic {
     private static final Duration TICK = Duration.ofSeconds(5);
-    /// An hour of one route takes about 25 kB.
+    /// Limits the routes that have a history. An hour of history takes about 25 kB per route.
     private static final int ROUTES_MAX = 2000;
 
+    /// Identifies a route by service and by name (host and path).
     public record Key(Id<Service> service, String name) {}
 
     private final Map<Key, RequestCounts> countsSinceTick = new LinkedHashMap<>();
-    /// The route with the oldest request comes first.
+    /// The history of each route, with the least recently requested route first, for eviction.
     private final SequencedMap<Key, RouteHistory> histories = new LinkedHashMap<>();
 
     private Optional<Instant> tickAt = Optional.empty();
 
+    /// Buffers a node's request counts for the next tick, and ignores unknown routes.
     public void recordTraffic(TrafficReport report, View view, Instant now) {
         Predicate<Key> exists = routeExistsIn(view);
         for (TrafficReport.OfRoute route : report.routes()) {
@@ -46,7 +49,8 @@ public final class RouteTraffic {
         }
     }
 
-    /// Tells whether a service has a route, and reads each service only once.
+    /// Returns a predicate that tests whether a route exists in the cluster state, and caches each service's route
+    /// names.
     public static Predicate<Key> routeExistsIn(View view) {
         Map<Id<Service>, Set<String>> names = new TreeMap<>();
         return key ->
@@ -60,11 +64,15 @@ public final class RouteTraffic {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
+    /// Returns when [#tick] is due next; empty while there are no requests and no failures.
     public Optional<Instant> wakeAt() {
         return tickAt;
     }
 
-    /// @return all histories, if a tick was due
+    /// Adds the buffered counts to the histories, updates the failures, and drops removed routes, at most every
+    /// five seconds.
+    ///
+    /// @return all histories; empty if no tick was due
     public Optional<Map<Key, RouteHistory>> tick(View view, Instant now) {
         if (tickAt.isEmpty() || tickAt.get().isAfter(now)) {
             return Optional.empty();
@@ -88,7 +96,8 @@ public final class RouteTraffic {
         return Optional.of(Collections.unmodifiableMap(new LinkedHashMap<>(histories)));
     }
 
-    /// Whoever scales a service to 0 knows that its clients get 503.
+    /// Returns whether a user has scaled the service to 0, in which case 503 responses are expected and not a
+    /// failure.
     private static boolean isStopped(Service service) {
         return service.spec().mode() instanceof ServiceSpec.Mode.Replicated replicated
                 && replicated.count() == 0

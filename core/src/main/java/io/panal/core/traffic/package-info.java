@@ -1,6 +1,6 @@
-/// What the clients of routes get, added up over all nodes, and whether that is a failure.
+/// Aggregates the request outcomes of HTTPS routes over all nodes, and detects failing routes and updates.
 ///
-/// **Invariant:** the figures are only in the leader's memory, and only for routes and services that exist.
+/// **Invariant:** the statistics exist only in the leader's memory, and only for routes and services that exist.
 @NullMarked
 package io.panal.core.traffic;
 

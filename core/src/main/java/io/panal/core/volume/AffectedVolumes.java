@@ -11,22 +11,25 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// Lists the volumes that an action on one volume changes or copies, and the services that it disturbs.
+/// The volumes that an action on a single volume also changes or copies, and the services that the action
+/// disturbs.
 ///
-/// An action takes its volumes from here, and so does its authorization. Each costs as much as it reaches.
+/// Both the action and the authorization check take the volumes from here. The cost of each query is proportional
+/// to the size of the result.
 ///
-/// @param names the names of the volumes, including those that no task has pinned yet
+/// @param names the names of the volumes, including volumes that no task has pinned yet
 public record AffectedVolumes(List<String> names) {
     public AffectedVolumes {
         names = names.stream().distinct().toList();
     }
 
-    /// Returns what a move of a group reaches.
+    /// Returns the volumes that moving a group to another node affects.
     public static AffectedVolumes ofMove(VolumeClaims.Group group) {
         return new AffectedVolumes(List.copyOf(group.names()));
     }
 
-    /// Returns what the labels and the placement of a service reach if it mounts these volumes.
+    /// Returns the volumes that a service's labels and placement affect if the service mounts these volumes: all
+    /// volumes in the same groups.
     public static AffectedVolumes ofMounts(Collection<String> mounted, View view) {
         Set<String> names = new TreeSet<>();
         for (String name : mounted) {
@@ -37,18 +40,19 @@ public record AffectedVolumes(List<String> names) {
         return new AffectedVolumes(List.copyOf(names));
     }
 
-    /// Returns what a failover reaches. Volumes keep their common standby after their services were removed.
+    /// Returns the volumes that fail over together with `volume`. Volumes keep a common standby after the services
+    /// were removed.
     public static AffectedVolumes ofFailover(Volume volume, View view) {
         return of(StandbyGroup.of(volume, view).map(StandbyGroup::volumes).orElse(List.of(volume)).stream());
     }
 
-    /// Returns what a backup reaches, beginning with the volume itself.
+    /// Returns the volumes that are backed up together with `volume`, starting with that volume.
     public static AffectedVolumes ofBackup(Volume volume, View view) {
         return of(new AffectedVolumes(VolumeClaims.savedTogether(volume.name(), view))
                 .volumes(view).stream().filter(other -> other.owner().equals(volume.owner())));
     }
 
-    /// Returns the volumes of the last good backup, which its check restores.
+    /// Returns the volumes of the last successful backup, which a verification restores.
     public static AffectedVolumes ofCheck(Volume volume, View view) {
         Optional<String> backup = volume.backups().lastGood().map(Volume.Outcome::id);
         return of(ofBackup(volume, view).volumes(view).stream()
@@ -56,7 +60,8 @@ public record AffectedVolumes(List<String> names) {
                         other.backups().lastGood().map(Volume.Outcome::id).equals(backup)));
     }
 
-    /// Returns the volumes of the transfer or backup that is under way, which may no longer share a task.
+    /// Returns the volumes that cancelling the running transfer or backup affects, even if the volumes no longer
+    /// share a task.
     public static AffectedVolumes ofCancel(Volume volume, View view) {
         if (volume.transfer().isPresent()) {
             Volume.Transfer transfer = volume.transfer().get();
@@ -71,7 +76,7 @@ public record AffectedVolumes(List<String> names) {
                 .orElse(of(Stream.of(volume)));
     }
 
-    /// Returns the volumes that take part in one backup or check on this volume's node.
+    /// Returns the volumes on this volume's node that take part in the backup or verification with this id.
     public static AffectedVolumes ofRun(Volume volume, String id, View view) {
         return of(volume.owner().map(view::volumesOn).orElse(List.of(volume)).stream()
                 .filter(other -> other.backups().current().map(Volume.Run::id).equals(Optional.of(id))));
@@ -81,7 +86,7 @@ public record AffectedVolumes(List<String> names) {
         return new AffectedVolumes(volumes.map(Volume::name).toList());
     }
 
-    /// Returns the volumes that are pinned.
+    /// Returns the affected volumes that exist in the cluster state as pinned volumes.
     public List<Volume> volumes(View view) {
         return names.stream().flatMap(name -> view.volumeNamed(name).stream()).toList();
     }

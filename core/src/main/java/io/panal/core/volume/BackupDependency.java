@@ -17,14 +17,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// How a volume's backup depends on the volume's own node, so that a restore fails when that node is lost.
+/// The ways in which a backup repository can depend on the volume's own node, so that a restore fails when that
+/// node is lost.
 ///
-/// Viewers read these sentences, so they quote nothing from the repository's secret.
+/// Users with the viewer role see these messages, so the messages quote nothing from the repository's secret.
 public enum BackupDependency {
     DIRECTORY("lies in a directory of the same node, and is lost with it unless other nodes share that"),
     SERVICE("lies in a service whose data is on the same node, and is lost with it"),
     SERVER("lies on a server at the address of the same node, and is lost with it"),
-    /// The repository survives in a service elsewhere, but its secret names the lost node.
+    /// The repository survives in a service on another node, but the secret has the lost node's address.
     ADDRESS("is reached through the address of the same node, so a restore needs a secret with another address");
 
     private static final Pattern REMOTE = Pattern.compile(
@@ -36,12 +37,13 @@ public enum BackupDependency {
         this.description = description;
     }
 
-    /// Returns the words that continue "its backup ...".
+    /// Returns the explanation for users, as a phrase that continues "its backup ...".
     public String description() {
         return description;
     }
 
-    /// Returns the dependency of the repository that the volume's label names; empty if the state shows none.
+    /// Returns how the volume's backup repository depends on the volume's node; empty if the cluster state shows
+    /// no dependency.
     public static Optional<BackupDependency> of(Volume volume, View view) {
         String location = view.repositoryNamed(VolumeSettings.of(volume).repository(), volume.labels())
                 .flatMap(Repositories::location)
@@ -58,7 +60,7 @@ public enum BackupDependency {
         return ofServer(host, port, volume, view);
     }
 
-    /// Returns why a restore is no remedy for a volume whose node is down or removed; empty if it may be one.
+    /// Returns why a restore cannot recover a volume whose node is down or removed; empty if a restore may work.
     public static Optional<String> obstacleToRestore(Volume volume, View view) {
         boolean isOwnerUp = volume.owner()
                 .flatMap(view.nodes()::find)
@@ -107,7 +109,8 @@ public enum BackupDependency {
         return isOfSwarm ? Stream.concat(publishing.stream(), routed.stream()).toList() : List.of();
     }
 
-    /// A service with a standby, or with members on other nodes, keeps its data.
+    /// Returns whether all of a service's persistent data is on `node`. A service with a standby copy, or with
+    /// replicas on other nodes, survives the node's loss.
     private static boolean hasDataOnlyOn(Id<Node> node, Service service, View view) {
         List<Volume> volumes = VolumeUse.all(service)
                 .filter(VolumeUse::isWritable)
@@ -134,6 +137,7 @@ public enum BackupDependency {
         return host.equals("localhost") || host.equals("::1") || host.startsWith("127.");
     }
 
+    /// Returns whether `host` is the node's host name or an address of the node, other than a floating IP.
     private static boolean isFixedAddressOf(Node node, String host) {
         boolean isMoving = node.addressReport().stateOf(host).isPresent();
         return !isMoving

@@ -5,23 +5,25 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Recognizes the names that Panal derives for volumes. No spec shows whose data such a volume has.
+/// Recognizes the volume names that Panal generates, for set-aside copies or from templates. No spec shows
+/// directly whose data such a volume has.
 ///
-/// Standbys, transfers, restores and checks keep their copies in directories that no volume's name can reach.
+/// Standbys, transfers, restores and backup checks keep copies in directories that no volume name can refer to.
 public final class DerivedNames {
-    /// Matches the end of the name of a copy that was set aside. Its groups are the reason and the time.
+    /// Matches the name suffix of a volume copy that was set aside. The groups capture the reason and the time.
     public static final Pattern COPY_SUFFIX = Pattern.compile("\\.(moved|replaced)-(\\d{8}-\\d{6})x*$");
 
     private static final Pattern TEMPLATE_PART = Pattern.compile("\\{\\{-?(.*?)-?}}|[^{]+");
 
     private DerivedNames() {}
 
-    /// Returns whether a node gives such a name to the copy that a move, a restore or a failover leaves behind.
+    /// Returns whether a volume name has the form used for the old copy that a move, a restore or a failover
+    /// leaves behind.
     public static boolean isCopy(String name) {
         return COPY_SUFFIX.matcher(name).find();
     }
 
-    /// Returns a test for the names that a mount's template can yield, in any slot and on any node.
+    /// Returns a predicate for the volume names that a mount's template can yield, in any slot and on any node.
     public static Predicate<String> matchTemplate(String template, Service service) {
         String serviceName = Pattern.quote(service.spec().name());
         var pattern = new StringBuilder();

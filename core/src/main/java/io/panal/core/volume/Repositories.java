@@ -9,16 +9,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// Derives the repositories of volumes and of the swarm's state from the one file that a user keeps. A node that
-/// has one of them can open no other.
+/// Derives a separate restic repository for each volume and for the swarm's state from the user's single settings
+/// file. A node with a derived password cannot open any other repository.
 ///
-/// Each is a path below `RESTIC_REPOSITORY`. Its password is the HMAC-SHA256 of that path, with `RESTIC_PASSWORD`
-/// as the key, in hexadecimal digits.
+/// Each repository is a path below `RESTIC_REPOSITORY`. The password is the hexadecimal HMAC-SHA256 of that path,
+/// with `RESTIC_PASSWORD` as the key.
 public final class Repositories {
     public static final String LOCATION = "RESTIC_REPOSITORY";
     public static final String PASSWORD = "RESTIC_PASSWORD";
 
-    /// Other variables would let a secret run programs, as `RESTIC_PASSWORD_COMMAND` and `LD_PRELOAD` do.
+    /// The allowlist of variables in a repository's settings file. Other variables, such as
+    /// `RESTIC_PASSWORD_COMMAND` and `LD_PRELOAD`, would let a secret run programs.
     public static final List<String> KEYS = List.of(
             LOCATION,
             PASSWORD,
@@ -30,28 +31,31 @@ public final class Repositories {
             "SFTP_PRIVATE_KEY",
             "SFTP_HOST_KEY");
 
-    /// The path of the swarm's state and its built images.
+    /// The repository path for backups of the swarm's state and built images.
     public static final String STATE = "state";
 
     private Repositories() {}
 
+    /// Returns the path of a volume's repository, relative to `RESTIC_REPOSITORY`.
     public static String pathOf(String volume) {
         return "volumes/" + volume;
     }
 
-    /// The file for one path. It keeps the numbers and the mistakes of the lines for messages, but no comment and no
-    /// unknown line.
+    /// Returns the settings file for the repository at `path`, with the derived location and password.
+    ///
+    /// Line numbers and syntax errors are preserved for error messages, but the content of comments and unknown
+    /// lines is dropped.
     public static String deriveSettings(String file, String path) {
         return file.lines().map(line -> deriveLine(line, path) + "\n").collect(Collectors.joining());
     }
 
-    /// The derived file for one volume, from a secret, in base 64.
+    /// Returns the settings file for a volume's own repository, derived from the user's secret, in Base64.
     public static String ofVolume(Secret secret, String volume) {
         String file = new String(Base64.getDecoder().decode(secret.spec().data()), StandardCharsets.UTF_8);
         return Base64.getEncoder().encodeToString(deriveSettings(file, pathOf(volume)).getBytes(StandardCharsets.UTF_8));
     }
 
-    /// Returns the repository's location in a secret; empty if it has none.
+    /// Returns the value of `RESTIC_REPOSITORY` in a secret; empty if the variable is missing.
     static Optional<String> location(Secret secret) {
         return new String(Base64.getDecoder().decode(secret.spec().data()), StandardCharsets.UTF_8)
                 .lines()
@@ -80,15 +84,15 @@ public final class Repositories {
                 };
     }
 
-    /// The name under which a swarm signs its snapshots. A restored swarm continues that of its backup with a dot and
-    /// a number, because the original may still run.
+    /// Returns the name with which a swarm marks snapshots, by default the cluster id. A restored swarm appends a
+    /// dot and a number to the backup's author, because the original swarm may still run.
     public static String author(Cluster cluster) {
         String author = cluster.backups().author();
         return author.isEmpty() ? cluster.id().value() : author;
     }
 
-    /// Whether a snapshot is the swarm's own, or that of a swarm from which it was restored. One without an author
-    /// counts too, because `restic copy` adds none.
+    /// Returns whether a snapshot's author is the swarm `descendant`, or a swarm from which that swarm was
+    /// restored. An empty author also matches, because `restic copy` adds no author.
     public static boolean isAncestor(String author, String descendant) {
         return author.isEmpty() || (descendant + ".").startsWith(author + ".");
     }

@@ -19,10 +19,11 @@ public final class RollbackChecks {
 
     private RollbackChecks() {}
 
-    /// Returns why a service must not return to an earlier spec: it would start without that spec's data.
+    /// Returns an error message if a rollback would start the service without the earlier spec's volume data;
+    /// empty otherwise.
     ///
     /// @param target the service with the earlier spec
-    /// @param view the state before the rollback
+    /// @param view the cluster state before the rollback
     public static Optional<String> refusal(Service target, View view, UnclaimedVolumes unclaimed) {
         return refusalDuringRemoval(target, view)
                 .or(() -> VolumeUse.all(target)
@@ -35,7 +36,8 @@ public final class RollbackChecks {
                                         .formatted(name, target.spec().name())));
     }
 
-    /// Returns why a service must not begin to mount a volume: its tasks would stop, wait, and then find it empty.
+    /// Returns an error message if the service would start to mount a volume that is being removed. The tasks
+    /// would stop, wait, and then find the volume empty.
     public static Optional<String> refusalDuringRemoval(Service target, View view) {
         return VolumeUse.all(target)
                 .flatMap(use -> view.volumeNamed(use.name()).stream())
@@ -47,7 +49,7 @@ public final class RollbackChecks {
                                 .formatted(volume.name(), target.spec().name()));
     }
 
-    /// Returns whether no node has data under a name that no service mounts at present.
+    /// Returns whether no service mounts the named volume and no node has data under that name.
     private static boolean isGone(String name, View view, UnclaimedVolumes unclaimed) {
         boolean isMounted = !view.mounts().usersOf(name).isEmpty();
         boolean hasOwner = view.volumeNamed(name).flatMap(Volume::owner).isPresent();
@@ -58,7 +60,8 @@ public final class RollbackChecks {
         return !isMounted && !hasOwner && !existsUnpinned;
     }
 
-    /// Names the standbys, automatic failovers and backups that a rollback of these services ends.
+    /// Returns up to ten warnings about the standbys, automatic failovers and backups that a rollback of these
+    /// services disables.
     public static List<String> warnings(Collection<Service> services, View before, View after) {
         return services.stream()
                 .flatMap(service ->

@@ -12,17 +12,20 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The tags by which a snapshot tells whether the secrets of its volume's services have changed.
+/// Creates and compares the snapshot tags that show whether the secrets of a volume's services have changed since
+/// a backup.
 ///
-/// Each has an HMAC of a secret's content. Its key is derived from the repository's password and stays on the
+/// Each tag has an HMAC of a secret's content. The key is derived from the repository's password and stays on the
 /// managers, so not even a node that reads the snapshot can test a guess.
 public record SecretTags(Secret repository, String volume) {
     private static final Pattern TAG = Pattern.compile("secret=([\\w.-]{1,255}):([0-9a-f]{32})");
     private static final int SECRETS_MAX = 64;
 
-    /// Passwords and keys are smaller, and the leader must not spend its time on large files.
+    /// Limits the size of the secrets that get a tag. Passwords and keys are smaller, and the leader must not
+    /// spend time on hashing large files.
     private static final int CHARACTERS_MAX = 1 << 14;
 
+    /// Returns a tag `secret=NAME:HMAC` for each of up to 64 secrets that the volume's services use.
     public List<String> currentTags(View view) {
         return mountedSecrets(view)
                 .limit(SECRETS_MAX)
@@ -30,8 +33,8 @@ public record SecretTags(Secret repository, String volume) {
                 .toList();
     }
 
-    /// The former names of the secrets whose contents the services no longer have. Before they are deployed, the
-    /// secrets with those names count.
+    /// Returns the names, as recorded in a snapshot's tags, of the secrets whose content the volume's services no
+    /// longer have. If no service mounts the volume yet, compares the secrets with the same names.
     public List<String> changedSince(List<String> tags, View view) {
         List<String> present = mountedSecrets(view).map(this::contentHmac).toList();
         return tags.stream()

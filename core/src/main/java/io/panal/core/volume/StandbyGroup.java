@@ -23,14 +23,14 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Volumes that have one standby together, because tasks mount several of them. The strictest label of any counts
-/// for all.
+/// A set of volumes that are replicated to a standby node together, because tasks mount several of the volumes.
+/// The strictest label of any volume applies to all.
 ///
-/// @param volumes those of the group that have the same owner, by name; not empty
+/// @param volumes the volumes of the group that have the same owner node, sorted by name; not empty
 public record StandbyGroup(VolumeClaims.Group group, List<Volume> volumes, Duration interval) {
     private static final Duration LEAST_DEFAULT_LOSS = Duration.ofMinutes(5);
 
-    /// Empty if no label asks for a standby, or the volume has no data.
+    /// Returns the replication group of a volume; empty if no label requests a standby, or the volume has no data.
     public static Optional<StandbyGroup> of(Volume volume, View view) {
         boolean mayHaveOne = volume.standby().isPresent() || volume.labels().containsKey(Label.VOLUME_STANDBY.key());
         if (!mayHaveOne || volume.owner().isEmpty() || volume.condition().state() == Volume.State.REMOVING) {
@@ -46,8 +46,10 @@ public record StandbyGroup(VolumeClaims.Group group, List<Volume> volumes, Durat
         });
     }
 
+    /// The cache key for a node's tasks that have mounts and have not ended.
     private record TasksWithMounts(Id<Node> node) implements Memo.Key<List<Task>> {}
 
+    /// The cache key for the replication group of a volume on an owner node.
     private record GroupOf(String volume, Id<Node> owner) implements Memo.Key<StandbyGroup> {}
 
     private static Optional<StandbyGroup> computeGroup(Volume volume, View view) {
@@ -67,7 +69,8 @@ public record StandbyGroup(VolumeClaims.Group group, List<Volume> volumes, Durat
                 && view.mounts().usersOf(volume.name()).isEmpty();
     }
 
-    /// Volumes stay together after their services were removed, because the stack may be deployed again.
+    /// Groups the unmounted volumes that share the volume's standby id. Volumes stay together after the services
+    /// were removed, because the stack may be deployed again.
     private static VolumeClaims.Group groupByStandbyId(Volume volume, View view) {
         Optional<String> id = volume.standby().map(Standby::id);
         return new VolumeClaims.Group(
@@ -78,7 +81,7 @@ public record StandbyGroup(VolumeClaims.Group group, List<Volume> volumes, Durat
                 List.of());
     }
 
-    /// The first volume with the label.
+    /// Returns the group's first volume that has the standby label.
     public Volume origin() {
         return volumes.stream()
                 .filter(volume -> VolumeSettings.of(volume).standbyInterval().isPresent())
@@ -86,11 +89,13 @@ public record StandbyGroup(VolumeClaims.Group group, List<Volume> volumes, Durat
                 .orElseThrow();
     }
 
+    /// Returns the node that holds the primary data of the group's volumes.
     public Id<Node> owner() {
         return volumes.getFirst().owner().orElseThrow();
     }
 
-    /// The standby that belongs to this group. A volume that has just joined it may still have another.
+    /// Returns the group's standby replica, if any. A volume that has just joined the group may still have a
+    /// different standby.
     public Optional<Standby> standby() {
         return volumes.stream()
                 .flatMap(volume ->
@@ -98,7 +103,8 @@ public record StandbyGroup(VolumeClaims.Group group, List<Volume> volumes, Durat
                 .findFirst();
     }
 
-    /// Empty unless the standby has all volumes.
+    /// Returns the oldest of the volumes' copies on the standby; empty unless the standby has a copy of every
+    /// volume.
     public Optional<Standby.Copy> copy() {
         Optional<String> id = standby().map(Standby::id);
         List<Standby.Copy> copies = volumes.stream()
@@ -110,6 +116,7 @@ public record StandbyGroup(VolumeClaims.Group group, List<Volume> volumes, Durat
                 : copies.stream().min(Comparator.comparing(Standby.Copy::at));
     }
 
+    /// Returns whether a replication round is in progress for any volume of the group.
     public boolean isRunning() {
         return volumes.stream().anyMatch(volume -> volume.runningRound().isPresent());
     }
@@ -119,9 +126,9 @@ public record StandbyGroup(VolumeClaims.Group group, List<Volume> volumes, Durat
         return group.services().isEmpty();
     }
 
-    /// Returns whether the services were removed, and no further round follows.
+    /// Returns whether the services were removed and no further replication round is needed.
     ///
-    /// A standby that has a copy still gets the last writes of their tasks; one without a copy gets none.
+    /// A standby that has a copy still gets the tasks' last writes; a standby without a copy gets none.
     public boolean isDormant() {
         return isUnused()
                 && copy().map(copy -> lastWriteAt()
@@ -130,14 +137,15 @@ public record StandbyGroup(VolumeClaims.Group group, List<Volume> volumes, Durat
                         .orElseGet(() -> !replacesCopy());
     }
 
-    /// Returns whether an earlier standby has a copy, which stays until this one has its own.
+    /// Returns whether a previous standby has a copy, which is kept until the current standby has a copy too.
     private boolean replacesCopy() {
         return volumes.stream()
                 .flatMap(volume -> volume.standbys().previous().stream())
                 .anyMatch(previous -> previous.copy().isPresent());
     }
 
-    /// Returns whether the leader may fail over. A deployer's label cannot accept that loss for another stack.
+    /// Returns whether the leader may fail the group over without a user's request. A non-admin user's label
+    /// cannot accept the data loss on behalf of another stack.
     public boolean isAutomatic() {
         Set<String> consenting = volumes.stream()
                 .filter(volume -> VolumeSettings.of(volume).hasAutomaticFailover())
@@ -176,23 +184,25 @@ public record StandbyGroup(VolumeClaims.Group group, List<Volume> volumes, Durat
                 .orElse(Collections.max(List.of(interval.multipliedBy(5), LEAST_DEFAULT_LOSS)));
     }
 
+    /// Returns the total size of the group's volumes, as last measured.
     public long sizeBytes() {
         return volumes.stream()
                 .mapToLong(volume -> volume.condition().sizeBytes())
                 .sum();
     }
 
-    /// Whether the owner is down, or was removed from the swarm.
+    /// Returns whether the owner node is down or was removed from the swarm.
     public boolean isOwnerAway(View view) {
         return view.nodes().find(owner()).map(Node::isDown).orElse(true);
     }
 
-    /// Returns whether the owner cannot serve the data.
+    /// Returns whether the owner node cannot serve the data, because the node is down, the disk has failed, or
+    /// files are missing.
     public boolean isLost(View view) {
         return findFault(view).isPresent();
     }
 
-    /// Returns why the owner cannot serve the data; empty if it can, even if it is impaired.
+    /// Returns why the owner node cannot serve the data; empty if the data is available, even on an impaired node.
     public Optional<Standby.Fault> findFault(View view) {
         if (isOwnerAway(view)) {
             return Optional.of(Standby.Fault.DOWN);
@@ -248,7 +258,7 @@ public record StandbyGroup(VolumeClaims.Group group, List<Volume> volumes, Durat
                                 || mount.source().contains("{{")));
     }
 
-    /// Returns the time after which no task can have written to the volumes; empty while one may.
+    /// Returns the time after which no task can have written to the volumes; empty while a task may write.
     public Optional<Instant> lastWriteAt() {
         List<Instant> times = volumes.stream()
                 .flatMap(volume -> volume.standbys().lastWriteAt().stream())
@@ -256,15 +266,15 @@ public record StandbyGroup(VolumeClaims.Group group, List<Volume> volumes, Durat
         return times.size() < volumes.size() ? Optional.empty() : Optional.of(Collections.max(times));
     }
 
-    /// Returns the period whose writes the standby may lack: from its copy to the last possible write.
+    /// Returns the period whose writes the standby may lack: from the time of the copy to the last possible write.
     ///
-    /// @return whole seconds, rounded up; zero if it lacks nothing
-    /// @throws java.util.NoSuchElementException if it has no whole copy
+    /// @return whole seconds, rounded up; zero if no write is missing
+    /// @throws java.util.NoSuchElementException if the standby has no complete copy
     public Duration loss(Instant now) {
         return lossSince(copy().orElseThrow().at(), now);
     }
 
-    /// Returns the [#loss] of a copy that has all writes until `copiedAt`.
+    /// Returns the period of writes that a copy from `copiedAt` may lack, in whole seconds; see [#loss].
     public Duration lossSince(Instant copiedAt, Instant now) {
         long millis = Duration.between(copiedAt, lastWriteAt().orElse(now)).toMillis();
         return Duration.ofSeconds(Math.max(0, Math.ceilDiv(millis, 1000)));
@@ -275,6 +285,7 @@ public record StandbyGroup(VolumeClaims.Group group, List<Volume> volumes, Durat
         return volumes.stream().noneMatch(volume -> VolumeSettings.of(volume).staysAtDrain());
     }
 
+    /// Returns the same group with updated volume records.
     public StandbyGroup withVolumes(List<Volume> next) {
         return new StandbyGroup(group, next, interval);
     }

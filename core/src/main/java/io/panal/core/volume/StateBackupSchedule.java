@@ -15,14 +15,16 @@ import java.util.stream.Stream;
 /// Decides when the swarm's state is backed up.
 public final class StateBackupSchedule {
     private static final Duration RETRY_DELAY = Duration.ofMinutes(5);
-    /// A time so far ahead is from a wrong clock, and must not hold the schedule.
+    /// The most that the last backup's time may lie in the future. A later time comes from a wrong clock, and must
+    /// not block the schedule.
     private static final Duration CLOCK_SKEW_MAX = Duration.ofHours(3);
 
     private StateBackupSchedule() {}
 
-    /// Since when a backup is due; empty if none is.
+    /// Returns the time since which a backup of the swarm's state has been due; empty if none is due.
     ///
-    /// A restore takes the snapshots that the state records, so the state also follows each backup of a volume.
+    /// A restore uses the snapshots that the state records, so a state backup is also due after each volume
+    /// backup.
     public static Optional<Instant> dueSince(View view, Instant now) {
         Optional<Cron> schedule = new VolumeSettings(view.settings()).schedule();
         if (schedule.isEmpty()) {

@@ -2,7 +2,8 @@ package io.panal.core.volume;
 
 import java.util.List;
 
-/// Paths that describe a node, so that each task is meant to get those of its own.
+/// Lists the host paths, such as `/proc` or `/var/log`, that describe a node. A task that binds such a path is
+/// meant to get the local node's files.
 public final class SystemPaths {
     public static final List<String> ALL = List.of(
             "/proc /sys /dev /run /lib /boot /var/run /var/log /var/lib/docker /etc/localtime /etc/timezone /etc/machine-id"
@@ -10,7 +11,7 @@ public final class SystemPaths {
 
     private SystemPaths() {}
 
-    /// Whether the path is the root, one of these, or below one.
+    /// Returns whether a host path is `/`, a listed system path, or below a listed path.
     public static boolean isSystemPath(String path) {
         return path.equals("/") || ALL.stream().anyMatch(top -> (path + "/").startsWith(top + "/"));
     }

@@ -13,16 +13,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// Keeps tasks from starting with an empty volume while a Docker on one of the servers has the files.
+/// Prevents tasks from starting with an empty volume while the data is still in a Docker daemon on a server, not
+/// yet handed over with `panal volume carry`.
 public final class UncarriedVolumes {
     private UncarriedVolumes() {}
 
+    /// Returns whether a volume's labels allow starting empty although Docker has a volume of the same name.
     public static boolean ignoresDocker(Map<String, String> labels) {
         return Settings.of(labels, LabelPlace.VOLUME).value(Label.VOLUME_IGNORE_DOCKER);
     }
 
-    /// Once Panal has the files of a pinned volume, Docker's copies on other servers are old ones. Of any other
-    /// volume, each server has its own.
+    /// Returns an error message if the data for a mount is still in Docker on a relevant server; empty otherwise.
+    ///
+    /// Once Panal has the files of a pinned volume, Docker's copies on other servers are stale. An unpinned volume
+    /// has separate data on each server.
     ///
     /// @param isAllowed whether the service may run on a node
     public static Optional<String> refusal(
@@ -52,7 +56,7 @@ public final class UncarriedVolumes {
         return Optional.of(formatRefusal(use.name(), String.join(" and ", servers), arguments));
     }
 
-    /// A node's reason to refuse a container.
+    /// Returns the error message with which a node rejects a container whose volume is still in the local Docker.
     public static String localRefusal(String name) {
         return formatRefusal(name, "this server", name);
     }
@@ -62,7 +66,8 @@ public final class UncarriedVolumes {
                 .formatted(name, servers, arguments, Label.VOLUME_IGNORE_DOCKER);
     }
 
-    /// Why what a node has under a name is not the volume that Panal's services use.
+    /// Returns an error message if the named volume is pinned to another node, so that the data on `node` is not
+    /// the data that services use.
     public static Optional<String> pinnedElsewhere(String name, Id<Node> node, View view) {
         boolean isOnEachNode = view.servicesMounting(name).stream()
                 .flatMap(VolumeUse::all)
@@ -74,7 +79,8 @@ public final class UncarriedVolumes {
                                 .formatted(name, volume.home().hostname()));
     }
 
-    /// Whether the leader has had a node's report of a hand-over.
+    /// Returns whether the leader has received the node's report that the volume was handed over from Docker to
+    /// Panal.
     public static boolean isInPanalOn(String name, Id<Node> node, UnclaimedVolumes unclaimed, View view) {
         return unclaimed.nodesWithDockerCopy(name, view).stream()
                         .noneMatch(holder -> holder.id().equals(node))

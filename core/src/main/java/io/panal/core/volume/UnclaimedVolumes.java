@@ -12,8 +12,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// The named volumes that nodes have apart from the swarm's: made by `docker volume create`, by `docker run`, or in a
-/// former swarm. The leader keeps this in memory, and each node reports its own when it connects.
+/// Tracks the named volumes on nodes that the swarm does not manage: created by `docker volume create`, by
+/// `docker run`, or in a previous swarm.
+///
+/// The leader keeps this data only in memory, and each node reports the local volumes when connecting.
 public final class UnclaimedVolumes {
     private final Map<Id<Node>, Map<String, Volume.Content>> byNode = new TreeMap<>();
     private final Map<String, Set<Id<Node>>> byName = new LinkedHashMap<>();
@@ -21,17 +23,17 @@ public final class UnclaimedVolumes {
     private final Map<Id<Node>, Long> freeBytes = new TreeMap<>();
     private final Map<Id<Node>, Set<String>> inDocker = new TreeMap<>();
 
-    /// Notes the room that a node has for more volumes.
+    /// Records the free disk space, in bytes, that a node has for more volumes.
     public void recordFreeSpace(Id<Node> node, long bytes) {
         freeBytes.put(node, bytes);
     }
 
-    /// True also if the node has not said.
+    /// Returns whether a node has more than `bytes` free for volumes; true if the node has not reported.
     public boolean hasRoom(Id<Node> node, long bytes) {
         return freeBytes.getOrDefault(node, Long.MAX_VALUE) > bytes;
     }
 
-    /// Replaces what is known about a node. It stays known while the node is down.
+    /// Replaces the list of a node's unmanaged volumes. The list is kept while the node is down.
     public void recordVolumes(Id<Node> node, Map<String, Volume.Content> volumes) {
         for (String previous : byNode.getOrDefault(node, Map.of()).keySet()) {
             byName.computeIfPresent(previous, (_, nodes) -> nodes.remove(node) && nodes.isEmpty() ? null : nodes);
@@ -46,7 +48,7 @@ public final class UnclaimedVolumes {
         }
     }
 
-    /// The nodes of the swarm that have such a volume of one of these names.
+    /// Returns the swarm's nodes that have an unmanaged volume with any of these names and this kind of content.
     public List<Node> holders(Collection<String> names, Volume.Content content, View view) {
         return names.stream()
                 .flatMap(name -> byName.getOrDefault(name, Set.of()).stream()
@@ -57,13 +59,14 @@ public final class UnclaimedVolumes {
                 .toList();
     }
 
-    /// Whether the name stands for a volume that is not to be pinned, such as one on NFS.
+    /// Returns whether any node reports the name as a volume on shared storage, such as NFS, which must not be
+    /// pinned.
     public boolean isShared(String name, View view) {
         return isKnown(name)
                 && !holders(List.of(name), Volume.Content.SHARED, view).isEmpty();
     }
 
-    /// Whether any node has reported a volume of this name.
+    /// Returns whether any node has reported an unmanaged volume of this name.
     public boolean isKnown(String name) {
         return byName.containsKey(name);
     }
@@ -72,7 +75,7 @@ public final class UnclaimedVolumes {
         return byNode.getOrDefault(node, Map.of()).containsKey(name);
     }
 
-    /// Replaces the names under which Docker has files on a node's server, and the node has none.
+    /// Replaces the names of the volumes for which Docker has files on a node's server while Panal has none.
     public void recordDockerVolumes(Id<Node> node, List<String> names) {
         if (names.isEmpty()) {
             inDocker.remove(node);
@@ -81,7 +84,7 @@ public final class UnclaimedVolumes {
         }
     }
 
-    /// The nodes of the swarm on whose servers only Docker has files under this name.
+    /// Returns the nodes on whose server only Docker, and not Panal, has files for this volume name.
     public List<Node> nodesWithDockerCopy(String name, View view) {
         return inDocker.entrySet().stream()
                 .filter(node -> node.getValue().contains(name))

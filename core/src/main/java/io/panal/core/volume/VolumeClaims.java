@@ -35,22 +35,26 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Which tasks and services are bound to which volumes.
+/// Determines which tasks and services are bound to which pinned volumes, and so to the volumes' nodes.
 public final class VolumeClaims {
-    /// Results with fewer volumes are cheaper to compute again than to keep.
+    /// The number of volumes from which a query result is cached. Smaller results are cheaper to recompute.
     static final int MEMOIZED_VOLUMES_MIN = 4;
 
+    /// The cache key for the pinned volumes of the tasks with this revision and slot.
     private record VolumesOfTask(Id<Revision> revision, int slot) implements Memo.Key<List<Volume>> {}
 
+    /// The cache key for the volume mounts of the tasks with this revision and slot.
     private record UsesOfTask(Id<Revision> revision, int slot) implements Memo.Key<List<VolumeUse>> {}
 
+    /// The cache key for the volume names of the tasks with this revision and slot.
     private record NamesOfTask(Id<Revision> revision, int slot) implements Memo.Key<Set<String>> {}
 
+    /// The cache key for a volume's placement group, or for the backup group if `isSavedTogether` is set.
     private record GroupOf(String volume, boolean isSavedTogether) implements Memo.Key<Group> {}
 
     private VolumeClaims() {}
 
-    /// Runs a query about a task's mounts, through the view's memo if the task has many.
+    /// Runs a query about a task's mounts, and caches the result in the view if the task has many mounts.
     private static <V> V cachedQuery(
             Task task, View view, BiFunction<Id<Revision>, Integer, Memo.Key<V>> key, Supplier<V> query) {
         return view.revisionOf(task).spec().mounts().size() < MEMOIZED_VOLUMES_MIN
@@ -59,14 +63,14 @@ public final class VolumeClaims {
                         .get(key.apply(task.origin().revision(), task.origin().slot()), query);
     }
 
-    /// The volumes of a task that have a place in the state, and so decide its node; empty if it may run anywhere.
+    /// Returns the stored pinned volumes that determine a task's node; empty if the task may run anywhere.
     public static List<Volume> of(Task task, View view) {
         return view.volumes().size() == 0
                 ? List.of()
                 : cachedQuery(task, view, VolumesOfTask::new, () -> findVolumes(task, view));
     }
 
-    /// Returns whether a volume is among [#of].
+    /// Returns whether the task must run on the node of this pinned volume.
     public static boolean claims(Task task, Volume volume, View view) {
         for (Volume claimed : of(task, view)) {
             if (claimed.id().equals(volume.id())) {
@@ -108,7 +112,7 @@ public final class VolumeClaims {
         return List.copyOf(found.values());
     }
 
-    /// The mounts of a task whose volumes are pinned, or will be when it gets a node.
+    /// Returns the mounts of a task whose volumes are pinned, or will be pinned when the task is scheduled.
     public static List<VolumeUse> pinningUses(Task task, View view) {
         List<VolumeUse> uses = uses(task, view);
         return uses.isEmpty() || (uses.size() == 1 && uses.getFirst().isPinned())
@@ -116,12 +120,14 @@ public final class VolumeClaims {
                 : uses.stream().filter(use -> bindsToNode(use, view)).toList();
     }
 
+    /// Returns whether a mount forces the task onto the volume's node, either by pinning the volume or by reading
+    /// a volume that is already pinned.
     private static boolean bindsToNode(VolumeUse use, View view) {
         return use.isPinned()
                 || (use.mayFollow() && view.volumeNamed(use.name()).isPresent());
     }
 
-    /// All mounts of named local volumes of a task; none if its service was removed.
+    /// Returns a task's mounts of named local volumes; empty if the service was removed.
     public static List<VolumeUse> uses(Task task, View view) {
         return cachedQuery(task, view, UsesOfTask::new, () -> findUses(task, view));
     }
@@ -146,7 +152,7 @@ public final class VolumeClaims {
         return VolumeUse.of(service.get(), spec, slot);
     }
 
-    /// The services whose tasks run where the volume is.
+    /// Returns the services whose tasks must run on the volume's node.
     public static List<Service> users(String volume, View view) {
         return view.mounts().usersOf(volume).stream()
                 .filter(user -> user.uses().stream().anyMatch(use -> bindsToNode(use, view)))
@@ -154,7 +160,7 @@ public final class VolumeClaims {
                 .toList();
     }
 
-    /// The tasks of a service that must run where the volume is, including ended ones.
+    /// Returns the tasks of a mounting service that must run on the volume's node, including ended tasks.
     public static List<Task> pinnedTo(String volume, Mounts.User user, View view) {
         List<VolumeUse> uses = new ArrayList<>(user.uses());
         uses.removeIf(use -> !bindsToNode(use, view));
@@ -170,7 +176,8 @@ public final class VolumeClaims {
         return tasks;
     }
 
-    /// Returns the tasks of [#pinnedTo] for several volumes, without a pass over the tasks for each volume.
+    /// Returns the tasks that must run on the node of any of these volumes, like [#pinnedTo] but without a
+    /// separate pass for each volume.
     public static Stream<Task> pinnedToAny(Set<String> volumes, View view) {
         record Place(Id<Service> service, List<Integer> slots) {}
         return volumes.stream()
@@ -186,18 +193,19 @@ public final class VolumeClaims {
                         uses(task, view).stream().anyMatch(use -> volumes.contains(use.name()) && bindsToNode(use, view)));
     }
 
-    /// The labels that the mounts of all services give a volume.
+    /// Returns a volume's labels, merged from the mounts of all services, without the label that controls pinning.
     public static Map<String, String> labels(String volume, View view) {
         Map<String, String> labels = new TreeMap<>();
         for (Mounts.User user : view.mounts().usersOf(volume)) {
             user.uses().forEach(use -> labels.putAll(use.labels()));
         }
-        // The label concerns one service's tasks, and the volume is pinned for those of others.
+        // This label applies only to a single service's tasks; other services may still pin the volume.
         labels.remove(Label.VOLUME_PIN.key());
         return labels;
     }
 
-    /// Whether a service mounts a volume without the command that another has given it, and so must not run that.
+    /// Returns whether a service mounts the volume without declaring `command` in the label. The command then
+    /// comes from another service, and must not run in this service.
     public static boolean lacksCommand(Service service, String volume, Setting<String> label, String command) {
         List<String> written = VolumeUse.all(service)
                 .filter(use -> use.name().equals(volume))
@@ -206,11 +214,11 @@ public final class VolumeClaims {
         return !command.isEmpty() && !written.isEmpty() && !written.contains(command);
     }
 
-    /// Volumes that must be on one node, because tasks mount several of them.
+    /// A set of volumes that must be on the same node, because tasks mount several of the volumes.
     ///
-    /// @param services one entry for each slot that mounts any of them
+    /// @param services the mounting services, with an entry for each slot that mounts any of the volumes
     public record Group(NavigableSet<String> names, List<Service> services) {
-        /// The volumes that have a place in the state.
+        /// Returns the group's volumes that exist in the cluster state, sorted by name.
         public List<Volume> volumes(View view) {
             return names.stream()
                     .flatMap(name -> view.volumeNamed(name).stream())
@@ -218,15 +226,15 @@ public final class VolumeClaims {
         }
     }
 
-    /// The group of a volume, which contains the volume itself.
+    /// Returns the volumes that must share a node with the named volume, including that volume.
     public static Group group(String volume, View view) {
         return group(new GroupOf(volume, false), use -> bindsToNode(use, view), view);
     }
 
-    /// The volumes whose files fit only to those of the same moment, because one task writes to several. A dump is
-    /// complete by itself.
+    /// Returns the volumes that must be backed up at the same moment to be consistent, because a task writes to
+    /// several. A volume saved as a dump is consistent alone.
     ///
-    /// @return begins with the volume itself
+    /// @return the names, starting with `volume`
     public static List<String> savedTogether(String volume, View view) {
         Group group = group(
                 new GroupOf(volume, true),
@@ -249,6 +257,8 @@ public final class VolumeClaims {
         });
     }
 
+    /// Collects the volumes that are transitively connected to `volume` through slots whose mounts satisfy
+    /// `connects`.
     private static Group searchGroup(String volume, Predicate<VolumeUse> connects, View view) {
         NavigableSet<String> names = new TreeSet<>(List.of(volume));
         NavigableMap<String, Service> slots = new TreeMap<>();
@@ -274,12 +284,13 @@ public final class VolumeClaims {
         return new Group(Collections.unmodifiableNavigableSet(names), List.copyOf(slots.values()));
     }
 
-    /// The tasks on a volume's node that mount it and have not ended.
+    /// Returns the tasks on the volume's owner node that mount the volume and have not ended.
     public static List<Task> tasksMounting(Volume volume, View view) {
         return tasksMounting(List.of(volume), view);
     }
 
-    /// The tasks that mount any of these volumes. It reads each node's tasks once.
+    /// Returns the tasks on the owner nodes that mount any of these volumes and have not ended. Scans each node's
+    /// tasks only once.
     public static List<Task> tasksMounting(Collection<Volume> volumes, View view) {
         Map<Id<Node>, Set<String>> byOwner = new LinkedHashMap<>();
         for (Volume volume : volumes) {

@@ -10,11 +10,11 @@ import io.panal.core.store.View;
 import java.util.List;
 import java.util.Optional;
 
-/// Says why a volume cannot be used, and what to do.
+/// Builds the messages that explain why a pinned volume cannot be used, each with a remedy.
 public final class VolumeWaits {
     private VolumeWaits() {}
 
-    /// Why nobody can read the volume's data; empty if its owner can.
+    /// Returns a message on why the volume's data is unavailable; empty if the owner node can read the data.
     public static Optional<String> explainUnreachable(Volume volume, View view) {
         if (volume.owner().isEmpty()) {
             return Optional.of("volume %s is on no node: its data was given up or removed".formatted(volume.name()));
@@ -44,9 +44,9 @@ public final class VolumeWaits {
         };
     }
 
-    /// Returns how writes go wrong on a volume's file system or on its owner's data root.
+    /// Returns how writes fail on a volume's file system or on the owner node's data root.
     ///
-    /// @return empty if both take writes, or if the owner is not ready
+    /// @return empty if both accept writes, or if the owner is down or removed
     public static Optional<Volume.DiskFault> findDiskFault(Volume volume, View view) {
         Optional<Node> owner = volume.owner().flatMap(view.nodes()::find).filter(node -> !node.isDown());
         if (owner.isEmpty()) {
@@ -62,7 +62,8 @@ public final class VolumeWaits {
         });
     }
 
-    /// Explains that tasks wait for a volume's standby, because each would fail on the owner's disk.
+    /// Returns the message for tasks that wait for a failover because the owner's disk rejects writes; empty
+    /// without a standby or such a fault.
     public static Optional<String> explainFailedDisk(Volume volume, View view) {
         if (volume.standby().isEmpty() || !findDiskFault(volume, view).equals(Optional.of(Volume.DiskFault.FAILED))) {
             return Optional.empty();
@@ -70,6 +71,10 @@ public final class VolumeWaits {
         return Optional.of(formatLossMessage(volume, view, "is on %s, whose disk takes no writes: repair it, or"));
     }
 
+    /// Builds the message for a lost volume, with the best available remedy: fail over, restore, or abandon the
+    /// data.
+    ///
+    /// @param faultFormat the description of the fault, with `%s` for the owner's host name
     private static String formatLossMessage(Volume volume, View view, String faultFormat) {
         if (volume.standby().flatMap(Standby::copy).isPresent()) {
             return "volume %1$s %2$s start its standby with `panal volume takeover %1$s`"
@@ -84,16 +89,17 @@ public final class VolumeWaits {
                 .formatted(volume.name(), faultFormat.formatted(volume.home().hostname()));
     }
 
-    /// The transfer of a volume that has one.
+    /// Returns a message on where a volume is being moved or restored. The volume must have a transfer in
+    /// progress.
     public static String describeTransfer(Volume volume, View view) {
         Volume.Transfer transfer = volume.transfer().orElseThrow();
         String activity = transfer.backup().isEmpty() ? "moving to" : "being restored on";
         return "volume %s is %s %s".formatted(volume.name(), activity, hostname(transfer.target(), view));
     }
 
-    /// Why a task cannot run on the owner, which is up.
+    /// Returns the message for a task that cannot run on the volume's owner node, although that node is up.
     ///
-    /// @param reason a clause about the node: `is drained`
+    /// @param reason a clause about the node, such as `is drained`
     public static String explainUnsuitableOwner(Volume volume, String reason, View view) {
         String where = "volume %s is on %s, which %s"
                 .formatted(volume.name(), volume.home().hostname(), reason);
@@ -115,7 +121,7 @@ public final class VolumeWaits {
                         isActive ? "move it" : "make the node active, or move the volume");
     }
 
-    /// Two volumes of one task have different owners.
+    /// Returns the message for a task that mounts two volumes on different nodes.
     public static String explainDifferentOwners(Volume one, Volume other) {
         return "volume %1$s is on %2$s, but volume %3$s is on %4$s: bring them together with `panal volume move %1$s %4$s`"
                 .formatted(
@@ -125,13 +131,13 @@ public final class VolumeWaits {
                         other.home().hostname());
     }
 
-    /// Several nodes have files under the name of a volume that is not pinned yet.
+    /// Returns the message for a volume that is not pinned yet and has files on several nodes.
     public static String explainAmbiguousCopies(String name, List<Node> holders) {
         return "volume %1$s has files on %2$d nodes: see them with `panal volume copies %1$s`, and choose one with `panal volume adopt %1$s NODE`; or give it the label %3$s=false"
                 .formatted(name, holders.size(), Label.VOLUME_PIN);
     }
 
-    /// The node's id if it is not in the swarm.
+    /// Returns a node's host name, or the node's id if the node is not in the swarm.
     public static String hostname(Id<Node> node, View view) {
         return view.nodes().find(node).map(Node::hostname).orElse(node.value());
     }

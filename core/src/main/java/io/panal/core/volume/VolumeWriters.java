@@ -19,16 +19,17 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The rule that a pinned volume has one writer, unless a label or one compose file says otherwise.
+/// Enforces that a pinned volume has a single writer, unless a label or a common compose file allows more.
 ///
-/// The stock client sends a file's services one by one, in any order. So a new writer of the same stack is
-/// accepted, and its tasks wait until the same deployment has also written the other one, or that is gone.
+/// The stock Docker client sends a file's services separately, in any order. So a new writer from the same stack
+/// is accepted, but the tasks wait until the same deployment has also written the other writer, or that writer is
+/// gone.
 public final class VolumeWriters {
     private static final String STACK = "com.docker.stack.namespace";
 
     private VolumeWriters() {}
 
-    /// A service that writes to a volume beside another.
+    /// Another service that writes to the same volume, without permission to share the volume.
     private record ConflictingWriter(String volume, Service service) {
         String conflictMessage() {
             return "volume %1$s has a writer, service %2$s, and two programs on the same files can destroy them: run `docker service rm %2$s`, or mount it read-only, or give the volume the label %3$s=many"
@@ -36,9 +37,10 @@ public final class VolumeWriters {
         }
     }
 
-    /// The service as a request leaves it, with the services that it may share volumes with.
+    /// Returns the service with the request's deployment recorded, including the services with which volumes may
+    /// be shared.
     ///
-    /// @param view before the request
+    /// @param view the cluster state before the request
     public static Service applyDeployment(Service next, Deployment requestedDeployment, View view) {
         Set<String> companions = new TreeSet<>(requestedDeployment.companions());
         Set<String> neighbours = new TreeSet<>(requestedDeployment.neighbours());
@@ -62,8 +64,8 @@ public final class VolumeWriters {
         return VolumeUse.all(other).anyMatch(use -> use.isWritable() && written.contains(use.name()));
     }
 
-    /// Whether a compose file lets the service share volumes. Then another service may have pinned one that this has
-    /// on each node.
+    /// Returns whether a compose file lets the service share volumes with other services. Another service may then
+    /// have pinned a volume that this service has on each node.
     private static boolean hasSharers(Service service, View view) {
         return service.deployment()
                         .flatMap(deployment -> deployment.sharers().findAny())
@@ -74,7 +76,7 @@ public final class VolumeWriters {
                         .anyMatch(service.spec().name()::equals);
     }
 
-    /// Whether the stock client may still send other services of its file.
+    /// Returns whether the stock Docker client may still send other services of the same compose file.
     private static boolean isDeploymentIncomplete(Service service) {
         return service.deployment()
                 .filter(deployment -> !deployment.id().isEmpty() && !deployment.isListed())
@@ -101,9 +103,10 @@ public final class VolumeWriters {
                 .isPresent();
     }
 
-    /// Why a service may not become this; empty if it may.
+    /// Returns an error message if creating or updating the service would give a pinned volume a second writer;
+    /// empty otherwise.
     ///
-    /// @param view before the request
+    /// @param view the cluster state before the request
     public static Optional<String> refusal(Service next, View view) {
         Map<String, VolumeUse> previous = new TreeMap<>();
         view.services()
@@ -138,7 +141,8 @@ public final class VolumeWriters {
                 .findFirst();
     }
 
-    /// Whether the rest of the deployment may show that both are in its file.
+    /// Returns whether the rest of the deployment may still show that both services come from the same compose
+    /// file.
     private static boolean mayBeInSameFile(Service next, Service other) {
         String stack = next.spec().labels().getOrDefault(STACK, "");
         return isDeploymentIncomplete(next)
@@ -153,13 +157,14 @@ public final class VolumeWriters {
                         next.spec().name(), use.name(), volume.home().hostname()));
     }
 
-    /// Why a service may not have several tasks with a pinned volume.
+    /// Returns the error message for a service that would have several tasks writing to a pinned volume.
     public static String multiTaskMessage(String service, String volume, String hostname) {
         return "volume %s is on %s and has one writer, and service %s would have several tasks. Give the volume a label: %s=many if they can share its files, or %s=false if each node may have its own. Or put {{.Task.Slot}} into its name"
                 .formatted(volume, hostname, service, Label.VOLUME_WRITERS, Label.VOLUME_PIN);
     }
 
-    /// The reason for a new service that could not be refused, because the rest of its file was not known.
+    /// Returns why a new service with several tasks must wait for a pinned volume. The request could not be
+    /// rejected, because the rest of the compose file was unknown.
     private static Optional<String> findDeferredMultiTaskConflict(Service service, View view) {
         // All slots have the same scattered volumes, and this runs for each waiting task.
         Optional<String> several = Stream.of(service)
@@ -187,7 +192,8 @@ public final class VolumeWriters {
                 .map(other -> new ConflictingWriter(use.name(), other));
     }
 
-    /// Volumes that nobody pins behave as in Docker.
+    /// Returns whether `other` is an exclusive writable mount, and either mount pins the volume. Unpinned volumes
+    /// behave as in Docker, and never conflict.
     private static boolean conflicts(VolumeUse one, VolumeUse other) {
         return other.isWritable() && !VolumeUse.allowsManyWriters(other.labels()) && (one.isPinned() || other.isPinned());
     }
@@ -203,7 +209,8 @@ public final class VolumeWriters {
         };
     }
 
-    /// Why a task must not get a node; empty if it may. Of two rivals, that one goes on which runs, or else the older.
+    /// Returns why a task must not be scheduled because of another writer to a volume; empty if there is no
+    /// conflict. Between two conflicting services, the running service wins, or else the older service.
     public static Optional<String> findSchedulingConflict(Task task, View view) {
         return view.services()
                 .find(task.serviceId())
@@ -230,7 +237,8 @@ public final class VolumeWriters {
                 < 0;
     }
 
-    /// What the client of a service whose tasks may have to wait is told.
+    /// Returns the warning for a client whose service may have to wait for another writer of a volume; empty if
+    /// there is no conflict.
     public static Optional<String> warning(Service next, View view) {
         return VolumeUse.all(next)
                 .filter(VolumeUse::isWritable)

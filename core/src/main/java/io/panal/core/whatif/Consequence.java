@@ -10,14 +10,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/// One thing that would happen.
+/// Describes one predicted effect of a node's failure or drain on a service, a volume, an address or the swarm.
 ///
-/// @param severity critical if something would stay out of service until a person acts or the node returns
-/// @param effect a sentence about the object, without its name
-/// @param cure advice, with commands between backticks; may be empty
-/// @param tasks how many tasks of the service it concerns
+/// @param severity the severity; critical if something would stay out of service until a person acts or the node
+///     returns
+/// @param object the affected object
+/// @param effect a sentence about the object, without the object's name
+/// @param cure the suggested remedy, with commands between backticks; may be empty
+/// @param tasks the number of the service's tasks that are affected
 /// @param to the host names of the nodes that take over
-/// @param dataAgeSeconds the age of a volume's newest copy; empty without one
+/// @param dataAgeSeconds the age of a volume's newest copy; empty if no copy exists
 public record Consequence(
         Kind kind,
         Severity severity,
@@ -27,7 +29,8 @@ public record Consequence(
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) int tasks,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> to,
         Optional<Long> dataAgeSeconds) {
-    /// docs/reference/what-if.md explains each.
+    /// Classifies the predicted effects of a node's failure or drain. docs/reference/what-if.md explains each
+    /// kind.
     public enum Kind {
         ALREADY_DOWN,
         QUORUM_LOST,
@@ -48,6 +51,7 @@ public record Consequence(
         VOLUME_WAITS,
         STANDBY_LOST;
 
+        /// Returns the name of this kind in JSON, such as `quorum-lost`.
         @JsonValue
         public String word() {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
@@ -55,7 +59,8 @@ public record Consequence(
     }
 
     public Consequence {
-        // A worker chooses its host name, which must not pass for a command.
+        // A worker chooses its own host name, so backticks are replaced: the name must not be displayed as a
+        // command.
         effect = Printable.line(effect).replace('`', '"');
         to = List.copyOf(to);
     }
@@ -64,6 +69,9 @@ public record Consequence(
         this(kind, severity, object, effect, "", 0, List.of(), Optional.empty());
     }
 
+    /// Returns a copy with a suggested remedy.
+    ///
+    /// @param remedy the advice for the user, with commands between backticks
     public Consequence withRemedy(String remedy) {
         return new Consequence(kind, severity, object, effect, remedy, tasks, to, dataAgeSeconds);
     }
@@ -72,6 +80,7 @@ public record Consequence(
         return new Consequence(kind, severity, object, effect, cure, count, to, dataAgeSeconds);
     }
 
+    /// Returns a copy that names the nodes that take over the affected object.
     Consequence withDestinations(List<String> hostnames) {
         return new Consequence(kind, severity, object, effect, cure, tasks, hostnames, dataAgeSeconds);
     }

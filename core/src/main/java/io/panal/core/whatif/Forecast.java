@@ -11,9 +11,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/// What would happen if a node died, or were drained, now.
+/// Predicts the consequences for the swarm if a node failed, or were drained, now.
 ///
-/// @param consequences the worst first
+/// @param consequences the predicted effects, the most severe first
 public record Forecast(List<Consequence> consequences) {
     public Forecast {
         consequences = consequences.stream()
@@ -23,6 +23,12 @@ public record Forecast(List<Consequence> consequences) {
                 .toList();
     }
 
+    /// Simulates the leader's reaction to the loss of `node`, and collects the consequences for the swarm, the
+    /// services and the volumes. Changes no cluster state.
+    ///
+    /// For a node that is already down, the forecast contains only a note.
+    ///
+    /// @param isDrain whether the node is drained; false simulates a sudden failure
     public static Forecast of(Node node, boolean isDrain, View view, Instant now) {
         if (node.isDown()) {
             return new Forecast(List.of(new Consequence(
@@ -44,7 +50,8 @@ public record Forecast(List<Consequence> consequences) {
         return new Forecast(all);
     }
 
-    /// Whether all that works now would work again with nobody's help.
+    /// Returns whether everything that works now would recover without human intervention, which means that no
+    /// consequence is critical.
     public boolean survives() {
         return consequences.stream().noneMatch(consequence -> consequence.severity() == Severity.CRITICAL);
     }

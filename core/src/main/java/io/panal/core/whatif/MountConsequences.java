@@ -15,13 +15,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// What a task that moves finds of the data that no pinned volume keeps.
+/// Predicts the risks to data outside pinned volumes when a task moves to another node: local data that is left
+/// behind, and shared volumes with two writers.
 final class MountConsequences {
     private MountConsequences() {}
 
-    /// Viewers read these sentences too, so they name no path of the host and no option of a driver.
+    /// Returns a warning for each writable mount of a task whose data would be left behind, or could get two
+    /// writers.
     ///
-    /// @param task a task on the node
+    /// Users with the viewer role read these warnings too, so the text names no host path and no driver option.
+    ///
+    /// @param task a task on the failed or drained node
     static List<Consequence> of(Service service, Task task, Scenario scenario) {
         return scenario.before().revisionOf(task).spec().mounts().stream()
                 .filter(mount -> !mount.readOnly() && !mount.source().isEmpty())
@@ -29,6 +33,8 @@ final class MountConsequences {
                 .toList();
     }
 
+    /// Returns a warning if the mount's data would stay behind on the lost node, or is shared storage without a
+    /// fence against a second writer.
     private static Optional<Consequence> of(ContainerSpec.Mount mount, Service service, Task task, Scenario scenario) {
         boolean needsFence = !scenario.isDrain()
                 && FenceWarnings.findDoubleWriterRisk(service.spec(), mount::equals).isPresent();
@@ -36,7 +42,7 @@ final class MountConsequences {
                 .formatted(Label.FENCE, service.spec().name());
         Map<String, String> options = VolumeUse.driverOptions(mount);
         if (mount.isBind()) {
-            // The label says that the directory is shared, which only the node knows.
+            // The fence label implies that the directory is shared storage, which only the node could verify.
             return SystemPaths.isSystemPath(mount.source())
                             || service.spec().labels().containsKey(Label.FENCE.key())
                     ? Optional.empty()
@@ -74,6 +80,8 @@ final class MountConsequences {
                         : "if the data matters, remove the volume's label " + Label.VOLUME_PIN);
     }
 
+    /// Returns whether a volume mount refers to storage that other nodes can reach, according to the driver
+    /// options and the task's status.
     private static boolean isShared(ContainerSpec.Mount mount, Task task) {
         Map<String, String> options = VolumeUse.driverOptions(mount);
         return VolumeUse.boundPath(options).isPresent()

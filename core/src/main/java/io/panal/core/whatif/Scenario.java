@@ -9,11 +9,13 @@ import io.panal.core.store.View;
 import io.panal.core.volume.VolumeWaits;
 import java.time.Instant;
 
-/// A swarm before and after one node has died or was drained.
+/// Holds the cluster state before and after the simulated failure or drain of one node.
 ///
-/// @param after the same as `before` without a quorum, because nobody decides anything then
+/// @param hasQuorum whether the managers keep the Raft quorum
+/// @param after the state after the leader's reaction; equal to `before` without a quorum, because no leader makes
+///     decisions then
 record Scenario(Node node, boolean isDrain, boolean hasQuorum, View before, View after, Instant now) {
-    /// Whether a task is on another node that is up.
+    /// Returns whether a task is assigned to a node that is up and is not the failed or drained node.
     boolean isOnSurvivor(Task task) {
         return task.isAssigned()
                 && task.nodeId()
@@ -22,11 +24,13 @@ record Scenario(Node node, boolean isDrain, boolean hasQuorum, View before, View
                         .isPresent();
     }
 
+    /// Returns whether `other` is up and is not the failed or drained node.
     boolean isSurvivor(Node other) {
         return !other.id().equals(node.id()) && !other.isDown();
     }
 
-    /// Whether a task of `after` runs or starts in the end.
+    /// Returns whether a task of the state `after` keeps running, or eventually starts, despite the node's failure
+    /// or drain.
     boolean willRun(Task task) {
         return task.isLive()
                 && (isDrain ? task.isAssigned() : isOnSurvivor(task))
@@ -34,15 +38,18 @@ record Scenario(Node node, boolean isDrain, boolean hasQuorum, View before, View
                 && NodeSuitability.expectedRejection(task, after).isEmpty();
     }
 
-    /// Whether a service that has tasks now is left without any. A job serves nobody.
+    /// Returns whether a service that has tasks now would be left without a running task. Always false for a job,
+    /// which serves no clients.
     boolean losesAllTasks(Service service) {
         return service.jobStatus().isEmpty()
                 && !before.loads().shares(service.id()).isEmpty()
                 && after.tasksOf(service.id()).stream().noneMatch(this::willRun);
     }
 
-    /// Whether a service says by its budget that it replicates itself, and keeps a member. The loss of too many is
-    /// a consequence of its own.
+    /// Returns whether a service replicates its own data, as a disruption budget indicates, and would keep at
+    /// least one running member.
+    ///
+    /// The loss of too many members is reported as a separate consequence.
     boolean keepsMembers(Service service) {
         return service.spec().maxUnavailable().isPresent() && service.spec().replicas() != 1 && !losesAllTasks(service);
     }

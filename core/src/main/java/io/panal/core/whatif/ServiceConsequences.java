@@ -30,7 +30,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// What becomes of one service's tasks on the node.
+/// Predicts whether the tasks of one service move, wait, stay or end when a node fails or is drained.
 final class ServiceConsequences {
     private final Scenario scenario;
     private final Service service;
@@ -41,6 +41,8 @@ final class ServiceConsequences {
         this.service = service;
     }
 
+    /// Returns the consequences for all services with tasks on the lost node and, if the quorum is lost, for
+    /// fenced tasks on other nodes.
     static List<Consequence> of(Scenario scenario) {
         View view = scenario.before();
         List<Consequence> all = new ArrayList<>();
@@ -66,10 +68,13 @@ final class ServiceConsequences {
         return tasks.collect(Collectors.groupingBy(Task::serviceId, LinkedHashMap::new, Collectors.toList()));
     }
 
+    /// Formats the number of tasks with a matching verb form, such as "1 task moves" or "3 tasks move".
     private static String formatTaskCount(List<Task> tasks, String verb) {
         return tasks.size() == 1 ? "1 task " + verb + "s" : tasks.size() + " tasks " + verb;
     }
 
+    /// Groups the service's tasks on the lost node by the outcome of the simulation, and returns the consequences
+    /// of each group.
     private List<Consequence> predictOutcomes(List<Task> tasks) {
         List<Task> moved = new ArrayList<>();
         List<Task> waiting = new ArrayList<>();
@@ -118,6 +123,8 @@ final class ServiceConsequences {
         return new Consequence(kind, severity, Subject.of(service), effect);
     }
 
+    /// Creates a consequence about missing tasks, which is critical if the service would lose all tasks.
+    ///
     /// @param otherwise the severity if the service keeps a task
     private Consequence shortage(Kind kind, Severity otherwise, String effect) {
         return scenario.losesAllTasks(service)
@@ -147,6 +154,7 @@ final class ServiceConsequences {
         return consequence(Kind.TASKS_MOVE, Severity.NOTE, effect).withDestinations(hosts);
     }
 
+    /// Describes why replacement tasks would stay pending, with a remedy where known.
     private Consequence describeWaitingTasks(List<Task> successors) {
         View after = scenario.after();
         List<String> volumes = successors.stream()
@@ -182,6 +190,7 @@ final class ServiceConsequences {
                                 : "");
     }
 
+    /// Describes replacement tasks that the newly assigned node is expected to reject.
     private Consequence describeRejectedTasks(List<Task> successors) {
         String reason = NodeSuitability.expectedRejection(successors.getFirst(), scenario.after())
                 .orElseThrow();
@@ -189,6 +198,7 @@ final class ServiceConsequences {
                 .withRemedy("provide that on another node");
     }
 
+    /// Describes tasks that the disruption budget keeps on the drained node.
     private Consequence describeStayingTasks(List<Task> tasks) {
         return DisruptionBudget.at(Instant.MAX, service, scenario.after())
                 .findBlockingMember(tasks.getFirst())
@@ -203,6 +213,7 @@ final class ServiceConsequences {
                         Kind.TASKS_STAY, Severity.NOTE, formatTaskCount(tasks, "stay") + " until the other members are ready"));
     }
 
+    /// Describes tasks that would end without a replacement.
     private Consequence describeEndedTasks(List<Task> tasks) {
         String effect = formatTaskCount(tasks, "end");
         if (tasks.getFirst().isGlobal()) {
@@ -219,7 +230,12 @@ final class ServiceConsequences {
                 : shortage(Kind.TASKS_END, Severity.WARNING, effect + ", and no leader starts another");
     }
 
-    /// A drain keeps the budget, and a death does not ask.
+    /// Adds a consequence if the node's failure leaves more members of the service unavailable than the disruption
+    /// budget allows.
+    ///
+    /// A drain respects the budget, so only a failure can exceed the budget.
+    ///
+    /// @param budget the maximum number of unavailable members
     private void checkDisruptionBudget(int budget) {
         if (scenario.isDrain()) {
             return;
@@ -247,7 +263,10 @@ final class ServiceConsequences {
                         .formatted(service.spec().name())));
     }
 
-    /// The state knows of a node's images only by the tasks that it has run.
+    /// Adds a consequence if the image of a replacement task is in the swarm's registry on the failed node, and no
+    /// other node is known to have the image.
+    ///
+    /// The cluster state reveals a node's images only through the tasks that the node has run.
     private void checkImageAvailability(Task successor) {
         if (!SwarmConsequences.losesRegistry(scenario)) {
             return;

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// What becomes of the quorum, the moving addresses and the registry.
+/// Predicts how a node's failure or drain affects the Raft quorum, the moving addresses and the swarm's registry.
 final class SwarmConsequences {
     private SwarmConsequences() {}
 
@@ -68,6 +68,8 @@ final class SwarmConsequences {
                 .toList();
     }
 
+    /// Returns whether the quorum is kept or lost, as a consequence; empty for a node without a vote, and for a
+    /// drain that does not endanger the quorum.
     private static Optional<Consequence> predictQuorum(Scenario scenario) {
         View view = scenario.before();
         Node node = scenario.node();
@@ -105,7 +107,10 @@ final class SwarmConsequences {
                         : "first bring back the managers that are away"));
     }
 
-    /// keepalived needs no quorum, and chooses the holder itself.
+    /// Predicts whether a moving address fails over to another node or is lost; empty if the failed or drained
+    /// node does not hold the address.
+    ///
+    /// keepalived needs no quorum and elects the holder itself, so the result lists all candidates.
     private static Optional<Consequence> predictAddressFailover(MovingAddress address, Scenario scenario) {
         if (scenario.node()
                 .addressReport()

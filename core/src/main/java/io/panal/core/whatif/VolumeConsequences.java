@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/// What becomes of one pinned volume, and how old its data is then.
+/// Predicts how a node's failure or drain affects one pinned volume, and how old the recoverable data would be.
 record VolumeConsequences(Scenario scenario, Volume volume) {
     static List<Consequence> of(Scenario scenario) {
         return scenario.before().volumesOn(scenario.node().id()).stream()
@@ -32,6 +32,7 @@ record VolumeConsequences(Scenario scenario, Volume volume) {
                 .toList();
     }
 
+    /// Returns the consequence for the volume; empty if the lost node holds neither the volume nor the standby.
     private Optional<Consequence> predict() {
         Volume next = scenario.after().volumes().find(volume.id()).orElse(volume);
         if (!volume.isOwnedBy(scenario.node().id())) {
@@ -61,6 +62,8 @@ record VolumeConsequences(Scenario scenario, Volume volume) {
                 .orElseGet(this::predictLossWithoutStandby));
     }
 
+    /// Describes the loss of the volume's standby replica, which is critical if the standby is the last available
+    /// copy.
     private Consequence describeStandbyLoss() {
         boolean isLast = StandbyGroup.of(volume, scenario.before())
                 .filter(group -> group.isLost(scenario.before()) && group.copy().isPresent())
@@ -83,7 +86,10 @@ record VolumeConsequences(Scenario scenario, Volume volume) {
         return new Consequence(kind, severity, new Subject("volume", volume.id().value(), volume.name()), effect);
     }
 
-    /// It is as bad as what becomes of its services.
+    /// Creates the consequence that the volume stays unavailable.
+    ///
+    /// The severity follows the services that use the volume: critical if a service stops, a note if there is no
+    /// such service, otherwise a warning.
     private Consequence describeUnavailableVolume(String effect) {
         List<Service> users = VolumeClaims.users(volume.name(), scenario.before());
         Severity ifUsed = users.stream().anyMatch(scenario::losesAllTasks) ? Severity.CRITICAL : Severity.WARNING;
@@ -93,6 +99,10 @@ record VolumeConsequences(Scenario scenario, Volume volume) {
                 effect + (users.isEmpty() ? "; no service needs it" : ""));
     }
 
+    /// Describes whether a drain moves the volume or leaves the volume on the node.
+    ///
+    /// @param next the volume after the simulated drain
+    /// @param newOwner the host name of the new owner, if the owner has changed
     private Consequence predictDrain(Volume next, Optional<String> newOwner) {
         Optional<String> target = newOwner.or(() -> next.transfer().map(transfer -> scenario.hostname(transfer.target())));
         if (target.isPresent()) {
@@ -111,6 +121,9 @@ record VolumeConsequences(Scenario scenario, Volume volume) {
                         .withRemedy("run %s, or give it the label `%s=drain`".formatted(move, Label.VOLUME_MOVE));
     }
 
+    /// Describes whether a volume with a complete standby would fail over, and how much data would be lost.
+    ///
+    /// @param newOwner the host name of the new owner, if the simulation failed over automatically
     private Consequence predictFailover(StandbyGroup group, Optional<String> newOwner) {
         Duration age = group.lastWriteAt().isPresent()
                 ? group.loss(scenario.now())
@@ -154,6 +167,7 @@ record VolumeConsequences(Scenario scenario, Volume volume) {
                 .withRemedy("afterwards, " + command);
     }
 
+    /// Describes the loss of a volume that has no complete standby, so that at best a backup remains.
     private Consequence predictLossWithoutStandby() {
         VolumeSettings settings = VolumeSettings.of(volume);
         String standby = settings.standbyInterval().isPresent()
@@ -192,7 +206,8 @@ record VolumeConsequences(Scenario scenario, Volume volume) {
                 .orElse("its standby has no whole copy yet: see `panal volume ls`");
     }
 
-    /// The leader's clock may be ahead of this manager's.
+    /// Returns the time since `stamp`, or zero for a timestamp in the future, because the leader's clock may be
+    /// ahead of this manager's clock.
     private Duration age(Instant stamp) {
         return stamp.isAfter(scenario.now()) ? Duration.ZERO : Duration.between(stamp, scenario.now());
     }

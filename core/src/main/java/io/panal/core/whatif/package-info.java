@@ -1,7 +1,7 @@
-/// Says what the death or the drain of a node would do. Start at [Forecast].
+/// Forecasts the consequences of losing or draining a node. Start at [Forecast].
 ///
-/// **Invariant:** where tasks and volumes go is read from a [io.panal.core.manager.Projection], never decided
-/// here.
+/// **Invariant:** the new placement of tasks and volumes is read from a [io.panal.core.manager.Projection], never
+/// decided here.
 @NullMarked
 package io.panal.core.whatif;
 

@@ -17,8 +17,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Verifies the allowlists of spec fields and labels that a deployer (a non-admin user) may set.
 class AllowedFieldsTest {
-    /// The paths of a record's fields that are not allowed, in lower case.
+    /// Returns the lower-case paths of all fields of a record type, nested fields included, that are not in
+    /// `allowed`.
     private static Stream<String> forbiddenFields(String path, Type type, Set<String> allowed) {
         List<String> known = allowed.stream()
                 .map(field -> field.toLowerCase(Locale.ROOT)

@@ -20,6 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/// Verifies the effects with which the [Agent] prepares, starts, stops and reports a task, in response to the
+/// leader's orders and to container events.
 class AgentTest {
     private static final Instant NOW = Instant.parse("2026-01-02T03:04:05Z");
     private static final Id<Task> TASK = new Id<>("task1");
@@ -28,6 +30,7 @@ class AgentTest {
     private Instant now = NOW;
     private long generation;
 
+    /// Delivers an event to the agent, and returns each effect as a short string, such as `start c1`.
     private List<String> deliver(AgentEvent event) {
         List<String> effects = new ArrayList<>();
         for (AgentEffect effect : agent.on(event, now)) {
@@ -54,7 +57,8 @@ class AgentTest {
         return effects.stream().map(String::strip).toList();
     }
 
-    /// Advances the time, and wakes the agent if it asked for that.
+    /// Advances the time by `pause`, wakes the agent at each requested time, and returns the resulting effects as
+    /// strings.
     private List<String> advanceTime(Duration pause) {
         Instant then = now.plus(pause);
         List<String> effects = new ArrayList<>();

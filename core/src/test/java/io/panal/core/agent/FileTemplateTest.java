@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/// Verifies the expansion of Go templates in a task's configs and secrets.
 class FileTemplateTest {
     private static final TaskSpec SPEC = Codec.JSON.read("""
             {"ContainerSpec": {"Image": "web:1", "Env": ["COLOUR=blue=green", "EMPTY="],

@@ -22,6 +22,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
+/// Verifies that the manager sends a node's orders (the desired state) as small deltas, and that the node rebuilds
+/// the full orders from the deltas.
 class LastOrdersTest {
     private static final TaskSpec SPEC = Codec.JSON.read(
             "{\"ContainerSpec\": {\"Image\": \"web:1\"}}".getBytes(StandardCharsets.UTF_8), TaskSpec.class);

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Verifies which logs of removed tasks [LogRetention] evicts by age, size and count.
 class LogRetentionTest {
     private record RetainedLog(String stack, Instant removedAt, long bytes) implements LogRetention.Log {}
 

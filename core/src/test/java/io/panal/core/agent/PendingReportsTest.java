@@ -12,6 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/// Verifies how long [PendingReports] delays task status reports, in order to send the reports to the leader in
+/// batches.
 class PendingReportsTest {
     private static final Instant NOW = Instant.parse("2026-01-02T03:04:05Z");
     private static final Duration STEP_REPORT_DELAY = Duration.ofMillis(200);

@@ -8,6 +8,7 @@ import io.panal.core.model.TaskStatus;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
+/// Verifies that a node's task [Report] cannot inject escape sequences into a user's terminal.
 class ReportTest {
     @Test
     void terminalEscapeCharactersInAnErrorAreReplaced() {

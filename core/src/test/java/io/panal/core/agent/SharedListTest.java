@@ -14,6 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/// Verifies that lists built from shared [PagedList] yield the same differences as plain lists, and that unchanged
+/// pages are skipped.
 class SharedListTest {
     private record Entry(String key, int value) {}
 

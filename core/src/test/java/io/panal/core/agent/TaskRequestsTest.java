@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Verifies that a task's spec is translated into the container create request that `docker run` would send.
 class TaskRequestsTest {
     private static <T> T read(String json, Class<T> type) {
         return Codec.JSON.read(json.replace('\'', '"').getBytes(StandardCharsets.UTF_8), type);

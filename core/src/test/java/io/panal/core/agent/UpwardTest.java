@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/// Verifies the validation and the size limits of the messages that a node sends to the leader.
 class UpwardTest {
     @ParameterizedTest
     @ValueSource(

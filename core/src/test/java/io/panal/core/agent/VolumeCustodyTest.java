@@ -11,6 +11,8 @@ import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Verifies the step that [VolumeCustody] chooses for a node's local copy of a pinned volume, from the leader's
+/// order and the copy's epoch.
 class VolumeCustodyTest {
     private static VolumeOrder.Role parseRole(String text) {
         List<String> words = List.of(text.split(" "));

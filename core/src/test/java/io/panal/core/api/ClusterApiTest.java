@@ -18,7 +18,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// The expected texts are those of Docker 20.10.24 (API 1.41).
+/// Verifies the responses and error messages of the Engine API's cluster endpoints. The expected texts come from
+/// Docker 20.10.24 (API 1.41).
 class ClusterApiTest {
     private final ClusterApi api = new ClusterApi(() -> "freshfreshfreshfreshfresh", new FakeKeys());
 
@@ -52,7 +53,8 @@ class ClusterApiTest {
         assertThat(get("/services/m2pvvvr").path("Endpoint").toString()).isEqualTo("{\"Spec\":{}}");
     }
 
-    /// Some tools send the spec, others the spec's fields together with all the rest.
+    /// Verifies that an update accepts the output of inspect. Some tools send only the spec, and other tools send
+    /// the spec's fields together with all other fields of the object.
     @ParameterizedTest
     @ValueSource(strings = {"/services/web", "/nodes/docker-swarm-worker-1", "/swarm"})
     void anInspectResponseIsAcceptedAsAnUpdate(String path) {

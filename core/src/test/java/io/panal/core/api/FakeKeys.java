@@ -5,7 +5,7 @@ import io.panal.core.model.ExternalCa;
 import io.panal.core.model.Node;
 import java.util.List;
 
-/// Creates readable texts instead of keys.
+/// A [KeyMaker] for tests that returns readable strings instead of real keys and certificates.
 public final class FakeKeys implements KeyMaker {
     @Override
     public Cluster.Rotation prepareRotation(

@@ -19,11 +19,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/// Verifies how [HostRequests] parses the JSON bodies of container, exec, volume and network requests, for each
+/// API version.
 class HostRequestsTest {
     private static final int NEWEST_API_MINOR = 52;
 
-    /// The request that docker 28.5 sends for `docker run busy:1 true`. compose 2.40 sends null where this has an
-    /// empty list.
+    /// The request body that docker 28.5 sends for `docker run busy:1 true`. Compose 2.40 sends null where this
+    /// body has an empty list.
     private static final String DOCKER_RUN_REQUEST = """
             {'Hostname':'','Domainname':'','User':'','AttachStdin':false,'AttachStdout':true,'AttachStderr':true,'Tty':false,
             'OpenStdin':false,'StdinOnce':false,'Env':null,'Cmd':['true'],'Image':'busy:1','Volumes':{},'WorkingDir':'',

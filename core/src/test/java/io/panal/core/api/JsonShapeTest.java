@@ -15,7 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 
-/// The expected texts are Go's, as dockerd 20.10.24 returns them, except for the names of types.
+/// Verifies that [JsonShape] matches a JSON body to a record type as Go's decoder does. The expected messages come
+/// from dockerd 20.10.24, except for the type names.
 class JsonShapeTest {
     private static JsonNode normalizeServiceSpec(String body) {
         return JsonShape.validate(Codec.JSON.parse(body.getBytes(StandardCharsets.UTF_8)), ServiceSpec.class)

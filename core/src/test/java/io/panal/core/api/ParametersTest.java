@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Verifies how the query parameters of the Engine API are parsed into records.
 class ParametersTest {
     private static final int NEWEST_API_MINOR = 52;
     private static final String ENCODED_ARM64_PLATFORM = "%7B%22os%22:%22linux%22,%22architecture%22:%22arm64%22%7D";
@@ -46,7 +47,7 @@ class ParametersTest {
         assertThat(order.source().target()).isEqualTo("first");
     }
 
-    /// Docker 28.5 gives these answers.
+    /// Verifies that an invalid query parameter is rejected with the same message as in Docker 28.5.
     @ParameterizedTest(name = "{0}: {1}")
     @CsvSource(delimiter = '|', textBlock = """
             shmsize=x           | strconv.ParseInt: parsing "x": invalid syntax

@@ -10,6 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/// Verifies which isolation options in a service's container spec are accepted and which are rejected.
 class ServiceIsolationTest {
     private static void check(String spec) {
         var bytes = "{'Image':'web',%s}".formatted(spec).replace('\'', '"').getBytes(StandardCharsets.UTF_8);

@@ -24,8 +24,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The state of a small swarm: a manager, a worker, a network, and the service `web` from a request of the docker
-/// client.
+/// A test fixture with the state of a small swarm: a manager, a worker, a network, and the service `web` as
+/// requested by the docker client.
 final class Swarm {
     static final Instant NOW = Instant.parse("2026-11-22T13:37:21.781572723Z");
     static final Id<Node> MANAGER = new Id<>("4t8t0u62f0ss68jjh81hqh1xn");

@@ -17,8 +17,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Verifies the serialization of records to JSON and to the binary format of the Raft log.
 class CodecTest {
-    /// The request that the docker client 28.2.2 sends for `service create` with many flags (shortened).
+    /// The request body that the docker client 28.2.2 sends for `service create` with many flags (shortened).
     private static final String SERVICE_CREATE_REQUEST = """
             {"Name":"web","Labels":{},"TaskTemplate":{"ContainerSpec":{"Image":"web:1","Args":["sleep","1000"],"Init":false,\
             "TTY":true,"Mounts":[{"Type":"tmpfs","Target":"/s","TmpfsOptions":{"SizeBytes":1048576,"Mode":1016}}],\
@@ -101,7 +102,8 @@ class CodecTest {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    /// A leader that cannot write a batch stops.
+    /// Verifies that an unpaired surrogate is serialized as U+FFFD instead of causing an error, because a leader
+    /// that cannot serialize a batch stops.
     @Test
     void anUnpairedSurrogateIsStoredAsTheReplacementCharacter() {
         for (String form : List.of("%s", "a%sb", "x".repeat(9000) + "%s")) {

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/// Verifies the formatting and parsing of timestamps by [InstantTexts] against the JDK.
 class InstantTextsTest {
     @Test
     void writesWhatTheJdkWritesWithoutTrailingZerosAndReadsItBack() {

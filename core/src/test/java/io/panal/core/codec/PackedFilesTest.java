@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/// Verifies that [PackedFiles] rejects path traversal, paths through symlinks, setuid files and truncated data.
 class PackedFilesTest {
     private static final Entry ROOT_ENTRY = entry("", Kind.DIRECTORY, 0755);
 

@@ -10,6 +10,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Verifies how [Release] compares Panal versions, and derives the minimum version that can read a value from the
+/// value's [Since] annotations.
 class ReleaseTest {
     private record Door(
             String name,

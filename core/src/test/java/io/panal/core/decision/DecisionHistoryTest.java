@@ -20,6 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Verifies the bounded history of the leader's decisions: eviction, snapshots, compatibility with older managers,
+/// and log lines.
 class DecisionHistoryTest {
     private static final int CAPACITY = DecisionHistory.CATEGORY_ENTRIES_MAX;
 

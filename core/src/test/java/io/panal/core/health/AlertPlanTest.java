@@ -26,6 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.node.ObjectNode;
 
+/// Verifies when [AlertPlan] sends firing and resolved alerts about the swarm's problems to a receiver.
 class AlertPlanTest {
     private static final Node NODE = Node.create(new Id<>("w"), Node.Role.WORKER, "10.0.0.2");
     private static final Problem NODE_DOWN =
@@ -45,7 +46,8 @@ class AlertPlanTest {
                 new Id<>("r"), new Secret.SecretSpec("r", labels, "eA==", Optional.empty(), Optional.empty())));
     }
 
-    /// The messages that arrive while the list stays the same.
+    /// Advances the time with a constant list of problems, and returns the delivered messages. A message has
+    /// `+cause` for each firing problem and `-cause` for each resolved problem.
     private List<String> alertsDuring(int seconds, Problem... problems) {
         List<String> arrived = new ArrayList<>();
         for (int second = 0; second < seconds; second++) {
@@ -157,7 +159,7 @@ class AlertPlanTest {
                 .containsExactly("-down (still so, but now only a note)");
     }
 
-    /// So many problems of one sort, and then others.
+    /// Returns `count` problems with the same condition and distinct subjects, followed by `others`.
     private static Problem[] manyProblems(int count, Condition condition, Problem... others) {
         Stream<Problem> all = IntStream.range(0, count)
                 .mapToObj(number -> Problem.of(SERVICE_PENDING.object(), condition.withSubject("n" + number)));

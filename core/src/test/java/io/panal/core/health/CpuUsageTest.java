@@ -10,7 +10,8 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// A host with two cores and one task.
+/// Verifies which problems and remedies [CpuUsage] derives from CPU usage, on a host with two cores and a single
+/// task.
 class CpuUsageTest {
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """

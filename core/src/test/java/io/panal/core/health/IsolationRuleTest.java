@@ -6,6 +6,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Verifies when a node concludes from the responses of neighbouring nodes that a network partition has isolated
+/// the node.
 class IsolationRuleTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """

@@ -28,7 +28,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The rules, on states that are written by hand. `manager/HealthTest` has those that a leader makes.
+/// Verifies the rules that detect the swarm's problems, on hand-written cluster states. `manager/HealthTest`
+/// covers the states that a leader produces.
 class ProblemsTest {
     private static final Instant NOW = Instant.parse("2026-01-01T12:00:00Z");
 

@@ -23,6 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/// Verifies how the leader allocates and frees subnets, VXLAN IDs and IP addresses, and distributes the peers of
+/// overlay networks.
 class AddressesTest {
     private static Command.CreateNetwork createNetworkCommand(String name, String subnet) {
         Optional<Network.Ipam> ipam = subnet.isEmpty()
@@ -301,8 +303,8 @@ class AddressesTest {
         assertThat(cluster.view.networks().find(new Id<>("backid"))).isEmpty();
     }
 
-    /// Creates and removes services and networks at random, with tasks that end late. [Invariants] checks every
-    /// commit.
+    /// Verifies that no network or peer is left over after services and networks are created and removed at
+    /// random, with tasks that stop late. [Invariants] checks every commit.
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
     void nothingLeaksUnderRandomServiceAndNetworkChurn(long seed) {

@@ -19,14 +19,16 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// No batch grows with the cluster. The log would refuse it again and again, and its changes would never be stored.
+/// Verifies that the size of a Raft batch does not grow with the cluster. The log would reject an oversized batch
+/// on every retry, and the changes would never be stored.
 class BatchSizeTest {
     private static final int BATCH_CHANGES_MAX = 10;
     private static final int WORKERS = 60;
 
     private final FakeCluster cluster = FakeCluster.of(WORKERS, new Manager(Limits.DEFAULT.withBatchChanges(BATCH_CHANGES_MAX)));
 
-    /// Silent nodes and services' addresses have room of their own, so that a busy leader still stores them.
+    /// Asserts that no committed batch exceeds twice the limit. Unresponsive nodes and the addresses of services
+    /// have a separate allowance, so that a busy leader still stores these changes.
     @AfterEach
     void checkBatches() {
         assertThat(cluster.log.stream()
@@ -36,7 +38,7 @@ class BatchSizeTest {
                 .isLessThanOrEqualTo(2 * BATCH_CHANGES_MAX);
     }
 
-    /// All send their last heartbeat at the same time.
+    /// Stops the heartbeats of all workers at the same time, and waits beyond the heartbeat timeout.
     private void silenceWorkers() {
         cluster.advance(Duration.ofSeconds(1));
         cluster.nodes.values().forEach(node -> node.isUp = node.id.equals(FakeCluster.MANAGER));

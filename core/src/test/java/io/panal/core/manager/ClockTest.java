@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// If the leader's clock is set, waiting periods keep their length.
+/// Verifies that timeouts and delays keep their length when the leader's wall clock jumps.
 class ClockTest {
     private static final Id<Node> WORKER = new Id<>("node1");
     private static final Duration FIFTY_YEARS = Duration.ofDays(50 * 365);

@@ -24,7 +24,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Tries to break what `docs/reference/security.md` promises about a worker that an attacker controls.
+/// Verifies the guarantees of `docs/reference/security.md` about a worker that an attacker controls.
 class CompromisedWorkerTest {
     private static final Id<Node> HONEST = new Id<>("node1");
     private static final Id<Node> HOSTILE = new Id<>("node2");

@@ -41,7 +41,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// What one service, one request or one worker brings does not stop the leader.
+/// Verifies that faulty or hostile input from a single service, request or worker does not stop the leader.
 class ContainmentTest {
     private static final Id<Node> WORKER = new Id<>("node2");
 
@@ -130,7 +130,8 @@ class ContainmentTest {
                 containerSpecWithTemplate("often"), "'ContainerSpec': {'Image': 'web:1'}, 'Placement': {'Constraints': ['nonsense']}");
     }
 
-    /// The first fails in the nodes' orders, the second in the scheduler.
+    /// Verifies that the leader quarantines a stored service that causes an exception, and keeps serving other
+    /// services. The first case fails while the nodes' orders are computed, the second case in the scheduler.
     @ParameterizedTest
     @MethodSource("taskSpecsThatMakeTheLeaderThrow")
     void aStoredServiceThatMakesTheLeaderThrowIsQuarantinedAndCanBeRemoved(String task) {
@@ -180,7 +181,8 @@ class ContainmentTest {
                 .isInstanceOf(Codec.Malformed.class);
     }
 
-    /// One fails when it arrives, the other in the turn.
+    /// Verifies that a node's message that causes an exception ends only that node's session. The first message
+    /// fails on arrival, the second message during the leader's turn.
     @Test
     void anExceptionCausedByAMessageEndsOnlyTheSendersSession() {
         cluster.onContainedFault = faults::add;

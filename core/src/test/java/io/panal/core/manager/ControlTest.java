@@ -28,7 +28,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Refused commands change nothing, and have Docker's messages (oracle: 373 to 377, 517 to 553, 603 to 657, 705).
+/// Verifies how the leader validates and applies commands. A rejected command changes nothing and has Docker's
+/// message (oracle: 373 to 377, 517 to 553, 603 to 657, 705).
 class ControlTest {
     private static final String INVALID = "rpc error: code = InvalidArgument desc = ";
     private static final String EXISTS = "rpc error: code = AlreadyExists desc = ";
@@ -135,7 +136,8 @@ class ControlTest {
         assertThat(cluster.log).hasSize(before);
     }
 
-    /// Each node has other interfaces, so the swarm allocates no addresses in such a network.
+    /// Verifies that a swarm-scoped macvlan network must refer to a config-only network. Each node has different
+    /// interfaces, so the swarm allocates no addresses in such a network.
     @Test
     void aMacvlanNetworkRequiresAConfigOnlyNetwork() {
         FakeCluster cluster = FakeCluster.of(0);
@@ -159,7 +161,8 @@ class ControlTest {
         assertThat(cluster.submit(new Command.RemoveNetwork(id("lan")))).isInstanceOf(Response.Done.class);
     }
 
-    /// An accepted spec stays in the state, so no value may make a leader fail.
+    /// Verifies that a subnet from which no address can be allocated is rejected. An accepted spec stays in the
+    /// cluster state, so no accepted value may make a leader fail.
     @ParameterizedTest(name = "{0}")
     @ValueSource(
             strings = {

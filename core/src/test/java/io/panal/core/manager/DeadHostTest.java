@@ -13,7 +13,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Kernels answer even if the host is busy. A host whose kernel does not answer has no power or no network
+/// Verifies that the leader marks a node as down when the node's kernel stops responding.
+///
+/// A kernel responds even if the host is busy, so a host with an unresponsive kernel has no power or no network
 /// connection.
 class DeadHostTest {
     private static final Id<Node> WORKER = new Id<>("node1");
@@ -25,6 +27,8 @@ class DeadHostTest {
         cluster.settle();
     }
 
+    /// Parses the seconds since the last response of each node's kernel, from a string such as
+    /// `node1=5 node2=0.3`.
     private static Map<Id<Node>, Duration> parseSilences(String text) {
         Map<Id<Node>, Duration> silences = new TreeMap<>();
         for (String entry : text.split(" ")) {

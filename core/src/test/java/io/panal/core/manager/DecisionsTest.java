@@ -27,7 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Checks which decisions the leader logs and records, and who sees them.
+/// Verifies which decisions the leader logs and records in the decision history, and which users may see the
+/// entries.
 class DecisionsTest {
     private static final Id<Node> WORKER = new Id<>("node1");
 
@@ -124,7 +125,8 @@ class DecisionsTest {
         assertThat(projected.decisions().entries()).isEmpty();
     }
 
-    /// Commits a turn that postpones the failover of so many volumes, and returns the number of its entries.
+    /// Commits a turn that postpones the failover of `volumes` volumes, and returns the number of recorded
+    /// decision entries.
     private int postponeFailovers(int volumes, String reason) {
         var turn = new Turn(cluster.view, new Moment(cluster.now, ClockJumps.NONE), new IdGenerator(0), Limits.DEFAULT);
         IntStream.range(0, volumes)

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Tasks wait for the services on which theirs depends, and their messages say so.
+/// Verifies that tasks wait for the services in `io.panal.depends-on`, and that the task status states the reason.
 class DependenciesTest {
     private static final String DEPENDS_ON_HEALTHY_DB = "{\"db\":{\"condition\":\"service_healthy\"}}";
 

@@ -53,6 +53,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.node.ObjectNode;
 
+/// Verifies that the leader confines a deployer (a non-admin user) to the granted stacks, objects and quotas. The
+/// deployer `ana` may deploy the stack `shop`, but not the stack `bank`.
 class DeployerTest {
     private static final Id<User> ANA = new Id<>("ana");
     private static final String SHOP_STACK_LABEL = "'com.docker.stack.namespace':'shop'";
@@ -99,6 +101,9 @@ class DeployerTest {
                 .formatted(kind, name, kind.toLowerCase(Locale.ROOT));
     }
 
+    /// Returns the JSON spec of the service `shop_web`, with additional members.
+    ///
+    /// @param where the insertion point: `labels`, `container`, `task` or `service`, or empty for none
     private static String spec(String where, String members) {
         return "{'Name':'shop_web','Labels':{%s<labels>},'TaskTemplate':{'ContainerSpec':{'Image':'web'<container>}<task>}<service>}"
                 .formatted(SHOP_STACK_LABEL)
@@ -312,7 +317,8 @@ class DeployerTest {
         assertAccepted(new Command.OfUser(ANA, withAuthor(command, true)));
     }
 
-    /// Its id is its name, and its stack is the first part of that.
+    /// Returns the command that creates a service. The service's ID equals `name`, and the stack is the part of
+    /// `name` before the first underscore.
     private Command createServiceCommand(String name, String spec) {
         return command(
                 name,
@@ -615,7 +621,7 @@ class DeployerTest {
                 .containsExactly(Optional.empty());
     }
 
-    /// Each task has so many CPUs and GiB.
+    /// Returns a service spec that limits each task to `size` CPUs and `size` GiB of memory.
     private static String specWithLimits(int size, String where, String members) {
         return spec(where, members)
                 .replace(
@@ -669,6 +675,8 @@ class DeployerTest {
         assertDeniedForDeployer(createServiceCommand("shop_db", specWithLimits(1, "", "")), "--max-cpus 5");
     }
 
+    /// Asserts that the deployer may create `count` objects, and that the next creation is denied with the text
+    /// `refusal`.
     private void assertDeniedAfter(int count, IntFunction<Command> creation, String refusal) {
         IntStream.range(0, count).mapToObj(creation).forEach(this::assertAcceptedForDeployer);
         cluster.settle();

@@ -33,11 +33,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/// A manager with fake nodes, in virtual time, on one thread.
+/// A test cluster that runs the real [Manager] with fake nodes and an in-memory Raft log, in virtual time on a
+/// single thread.
 final class FakeCluster {
     static final Id<Node> MANAGER = new Id<>("node0");
 
-    /// What happens to the next batch. UNHEARD commits it without telling the leader.
+    /// The simulated outcome of the next proposed batch. `UNHEARD` commits the batch without notifying the leader.
     enum CommitOutcome {
         COMMITTED,
         LOST,
@@ -50,7 +51,7 @@ final class FakeCluster {
     Instant now = Instant.parse("2026-01-01T00:00:00Z");
     Manager manager = new Manager();
 
-    /// What nodes say about themselves when they connect.
+    /// The membership report that each node sends when reconnecting; empty for no report.
     Optional<Membership.Report> membershipReport = Optional.empty();
 
     View view = View.EMPTY;
@@ -70,7 +71,9 @@ final class FakeCluster {
     private long sessionCount;
     private long serviceCount;
 
-    /// @param workers in addition to the manager, which also runs tasks
+    /// Creates a cluster with a single manager, which is the leader and also runs tasks.
+    ///
+    /// @param workers the number of nodes in addition to the manager
     static FakeCluster of(int workers) {
         return of(workers, new Manager());
     }
@@ -110,7 +113,8 @@ final class FakeCluster {
         deliver(new ManagerEvent.Led(termCount, view, MANAGER, new ManagerEvent.RandomSeeds(42 + termCount, "seed " + termCount)));
     }
 
-    /// Another manager becomes the leader. It knows only the committed state, and all nodes connect again.
+    /// Simulates a leader failover. The new leader has only the committed state, and all nodes that are up
+    /// reconnect.
     void changeLeader() {
         settle();
         manager = new Manager();
@@ -130,12 +134,12 @@ final class FakeCluster {
         deliver(new ManagerEvent.SessionOpened(id, node.session, node.description, address));
     }
 
-    /// Gives a node another certificate.
+    /// Reconnects a node with the TLS information of a new certificate.
     void renewCertificate(Id<Node> id, Node.TlsInfo tls) {
         reconnectWithDescription(id, nodes.get(id).description.withTlsInfo(tls));
     }
 
-    /// Sets the subnets in which a node's host has addresses or to which it has routes.
+    /// Sets the subnets for which a node's host has addresses or routes, and reconnects the node.
     void setHostSubnets(Id<Node> id, List<String> subnets) {
         Node.Description was = nodes.get(id).description;
         reconnectWithDescription(
@@ -144,7 +148,7 @@ final class FakeCluster {
                         was.hostname(), was.platform(), was.resources(), was.engine(), was.tlsInfo(), subnets));
     }
 
-    /// Sets the addresses of a node's interfaces.
+    /// Sets the IP addresses of a node's network interfaces, and reconnects the node.
     void setHostAddresses(Id<Node> id, List<String> addresses) {
         Node.Description was = nodes.get(id).description;
         reconnectWithDescription(
@@ -167,7 +171,9 @@ final class FakeCluster {
         deliver(new ManagerEvent.SessionOpened(id, next.session, description, next.address));
     }
 
-    /// Opens a new session for the same host, with the same containers.
+    /// Opens a new session for the same host with the same containers, and reports the status of all tasks.
+    ///
+    /// @return the fake node that replaces `previous`
     FakeNode reconnect(FakeNode previous) {
         sessionCount++;
         FakeNode node = previous.withSession("session" + sessionCount);
@@ -177,12 +183,13 @@ final class FakeCluster {
         return node;
     }
 
-    /// Sets the clock without advancing the time.
+    /// Simulates a jump of the leader's wall clock by the offset `by`, without any elapsed time.
     void jumpClock(Duration by) {
         now = now.plus(by);
         deliver(new ManagerEvent.ClockJumped(by));
     }
 
+    /// Submits a command to the leader, and advances the time until the leader responds.
     Response submit(Command command) {
         requestCount++;
         deliver(new ManagerEvent.Asked(requestCount, command));
@@ -197,6 +204,7 @@ final class FakeCluster {
         return response;
     }
 
+    /// Delivers an event to the manager, and performs the resulting effects until no event is left.
     void deliver(ManagerEvent event) {
         events.add(event);
         while (!events.isEmpty()) {
@@ -204,7 +212,9 @@ final class FakeCluster {
         }
     }
 
-    /// Sends all commands while the first one is being committed, so that the others share a batch.
+    /// Submits all commands while the first command is being committed, so that the other commands share a batch.
+    ///
+    /// @return the responses, in the order of the commands
     List<Response> submitConcurrently(List<Command> commands) {
         long before = requestCount;
         for (Command command : commands) {
@@ -266,7 +276,8 @@ final class FakeCluster {
         }
     }
 
-    /// Waits for everything that happens within a second.
+    /// Runs the nodes and the manager until the cluster is idle, including the timers that are due within a
+    /// fraction of a second.
     FakeCluster settle() {
         for (int quiet = 0; quiet < 3; ) {
             boolean isQuiet = true;
@@ -291,7 +302,8 @@ final class FakeCluster {
         return this;
     }
 
-    /// Advances the time, with heartbeats from all nodes that are up.
+    /// Advances the virtual time by at least `duration`, while all nodes that are up send heartbeats and lease
+    /// requests.
     FakeCluster advance(Duration duration) {
         Instant end = now.plus(duration);
         while (now.isBefore(end)) {
@@ -344,7 +356,7 @@ final class FakeCluster {
                         node.spec().name(), node.spec().labels(), node.spec().role(), availability)));
     }
 
-    /// Returns the lines that the leaders have logged for their decisions.
+    /// Returns the log lines for the decisions of all leaders so far, in order.
     List<String> decisionLines() {
         return effects.stream()
                 .filter(ManagerEffect.Decided.class::isInstance)
@@ -366,7 +378,10 @@ final class FakeCluster {
         return view.services().require(id);
     }
 
-    /// @param extraJson JSON fields to add after the name, mode and image: `, "UpdateConfig": {...}`
+    /// Builds a service spec from JSON fragments.
+    ///
+    /// @param mode the JSON value of the field `Mode`
+    /// @param extraJson the JSON fields to add after the name, mode and image: `, "UpdateConfig": {...}`
     static ServiceSpec spec(String name, String image, String mode, String extraJson) {
         String json = """
                 {"Name": "%s", "TaskTemplate": {"ContainerSpec": {"Image": "%s"}}, "Mode": %s %s}

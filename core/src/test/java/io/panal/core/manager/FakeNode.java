@@ -19,10 +19,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// A node that pretends to run its tasks. Each step advances each task by one state.
+/// A simulated node of a [FakeCluster]. Each step advances each assigned task by a single state.
 ///
-/// An image whose name begins with `bad` fails after its start, `done` completes, `slow` never gets beyond
-/// `preparing`, and `none` cannot be prepared.
+/// The prefix of the image name selects the behaviour: `bad` fails after the start, `done` completes, `slow` stays
+/// in `preparing`, and `none` cannot be prepared.
 final class FakeNode {
     final Id<Node> id;
     final String session;
@@ -31,9 +31,9 @@ final class FakeNode {
     Optional<Assignments> lastOrders = Optional.empty();
     boolean isUp = true;
     boolean acknowledges = true;
-    /// Whether its tasks stop when they are ordered to.
+    /// Controls whether the node stops tasks when the leader orders a shutdown. False simulates tasks that hang.
     boolean stopsTasks = true;
-    /// Of the image that its tasks run; empty if it does not say.
+    /// The image digest that the node reports for running tasks; empty for no digest.
     String imageDigest = "";
     private final Map<Id<Task>, TaskStatus> tasks = new TreeMap<>();
 
@@ -69,7 +69,7 @@ final class FakeNode {
         lastOrders = Optional.of(assignments);
     }
 
-    /// Returns reports about the tasks that have changed.
+    /// Advances each assigned task by a single state, and returns status reports for the tasks that have changed.
     List<Report> step(Instant now) {
         List<Report> reports = new ArrayList<>();
         List<Assignment> desired = lastOrders.map(Assignments::tasks).orElse(List.of());
@@ -99,7 +99,7 @@ final class FakeNode {
         return reports;
     }
 
-    /// Returns reports about all tasks, as at the beginning of a session.
+    /// Returns status reports for all tasks, as a node sends at the beginning of a session.
     List<Report> allReports() {
         return tasks.entrySet().stream()
                 .map(entry -> new Report(entry.getKey(), entry.getValue()))

@@ -19,8 +19,8 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Checks the invariants during faults. After the faults, the cluster must reach the state that its specs
-/// describe.
+/// Verifies that the cluster's invariants hold during random faults, and that the cluster converges to the desired
+/// state afterwards.
 class FaultsTest {
     private static final String PORT = ", \"EndpointSpec\": {\"Ports\": [{\"TargetPort\": 80}]}";
     private static final String START_FIRST =
@@ -57,7 +57,8 @@ class FaultsTest {
         assertOrdersMatchANewLeaders();
     }
 
-    /// Orders are updated change by change; a new leader computes them from the state alone.
+    /// Asserts that the incrementally updated orders of all nodes equal the orders that a new leader computes from
+    /// the cluster state alone.
     private void assertOrdersMatchANewLeaders() {
         List<?> updated = orders();
         cluster.changeLeader();

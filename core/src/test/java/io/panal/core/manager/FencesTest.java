@@ -27,7 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The leader's side of a fence.
+/// Verifies the leader's side of fencing: granting leases, and starting a fenced task's replacement only after the
+/// task has stopped or the lease has expired.
 class FencesTest {
     private static final String FENCED = "\"io.panal.fence\": \"true\"";
 

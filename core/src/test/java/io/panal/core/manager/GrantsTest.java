@@ -28,6 +28,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.node.ObjectNode;
 
+/// Verifies that a deployer (a non-admin user) needs explicit grants for templates, volume labels and volume
+/// commands.
 class GrantsTest {
     private final TenantCluster swarm = new TenantCluster();
 

@@ -18,6 +18,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
+/// Verifies how the leader allocates addresses and DNS names for guests, which are standalone containers attached
+/// to an overlay network.
 class GuestsTest {
     private static final Id<Node> FIRST = new Id<>("node1");
     private static final Id<Node> SECOND = new Id<>("node2");

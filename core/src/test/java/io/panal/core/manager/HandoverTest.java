@@ -14,7 +14,8 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// A task that should stop keeps running until no node sends it new connections.
+/// Verifies connection draining: a task that should stop keeps running until no node sends new connections to the
+/// task.
 class HandoverTest {
     private static final String PORT = ", \"EndpointSpec\": {\"Ports\": [{\"TargetPort\": 80}]}";
 
@@ -37,7 +38,7 @@ class HandoverTest {
         cluster.settle();
     }
 
-    /// The tasks that should stop but that their nodes are still ordered to run.
+    /// Returns the tasks that should stop, but whose nodes still have orders to run the tasks.
     private List<Task> drainingTasks() {
         return cluster.view.tasksOf(web).stream()
                 .filter(task -> !task.isDesired() && nodeOf(task).isUp && desiredStateInOrders(task) == TaskState.RUNNING)
@@ -139,7 +140,7 @@ class HandoverTest {
         assertThat(drainingTasks()).isEmpty();
     }
 
-    /// The service's addresses in the orders of the other nodes.
+    /// Returns the overlay addresses that are located on `node`, according to the orders of another node.
     private List<String> endpointsAt(FakeNode node) {
         return node("node2").lastOrders.orElseThrow().network().overlays().getFirst().peers().stream()
                 .filter(peer -> peer.host().equals(node.address))

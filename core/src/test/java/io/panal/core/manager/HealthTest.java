@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The list of problems and the scheduler, with a leader that works.
+/// Verifies the list of problems, and the scheduling around impaired nodes, with a running leader.
 class HealthTest {
     private final FakeCluster cluster = FakeCluster.of(2);
 
@@ -244,7 +244,8 @@ class HealthTest {
         assertThat(cluster.runningTasks(web)).hasSize(9).containsAll(before);
     }
 
-    /// The leader took minutes for this. `bench/turn.sh features` has the time.
+    /// Verifies that 2,000 replicas each get a separate pinned volume without any reported problem. The leader
+    /// used to need minutes for this case; `bench/turn.sh features` measures the time.
     @Test
     void twoThousandSlotsGetTheirVolumesWithoutAProblem() {
         Id<Service> web = cluster.create(spec(

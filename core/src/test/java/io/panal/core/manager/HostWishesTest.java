@@ -22,7 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Services get access to their hosts only if the swarm's administrator allows it.
+/// Verifies the host options and hooks of services, and that a service gets access to the host only if the swarm's
+/// administrator allows the access.
 class HostWishesTest {
     private final FakeCluster cluster = FakeCluster.of(0);
 
@@ -99,7 +100,8 @@ class HostWishesTest {
         assertThat(hostOptionsOfTheOnlyTask().shmSize()).isEqualTo(2 << 20);
     }
 
-    /// `slow` images never start.
+    /// Verifies that only the first task gets the `pre_start` hooks that run once per service, and that the other
+    /// tasks wait for the first task. An image named `slow` never starts, which makes the waiting observable.
     @Test
     void perServicePreStartHooksRunInTheFirstTaskWhileTheOthersWait() {
         FakeCluster three = FakeCluster.of(2);

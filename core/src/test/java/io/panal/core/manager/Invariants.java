@@ -13,7 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Rules that every committed state must follow.
+/// Asserts the invariants that every committed cluster state must satisfy, such as unique slots, addresses and
+/// ports.
 final class Invariants {
     private Invariants() {}
 
@@ -26,7 +27,8 @@ final class Invariants {
         assertNoDanglingAttachments(after);
     }
 
-    /// No object has an address in a network that is gone, and no removed network stays without objects.
+    /// Asserts that no object has an address in a deleted network, and that a removed network remains only while
+    /// tasks still use the network.
     private static void assertNoDanglingAttachments(View view) {
         for (Task task : view.tasks().all()) {
             if (!task.isReleased()) {
@@ -83,7 +85,10 @@ final class Invariants {
                 .hasSizeLessThanOrEqualTo(isStartFirst(tasks.getFirst(), view) ? 2 : 1));
     }
 
-    /// With start-first order, a slot has two tasks during an update, and after an update that changed the order.
+    /// Returns whether the task's service uses the start-first update order, which the tests mark with the name
+    /// prefix `first`.
+    ///
+    /// With that order, a slot has two tasks during an update, and after an update that changed the order.
     private static boolean isStartFirst(Task task, View view) {
         return view.services()
                 .find(task.serviceId())

@@ -30,7 +30,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Labels that several services give one volume, and labels that an earlier release has stored.
+/// Verifies the validation of labels that several services set on the same volume, and of invalid labels that an
+/// earlier Panal release has stored.
 class LabelsTest {
     private static final String BACKUP_LABELS = "backup.to=offsite backup.schedule=@daily backup.dump=pg_dump";
 
@@ -43,7 +44,10 @@ class LabelsTest {
                 new Secret.SecretSpec("offsite", Map.of(), "YQ==", Optional.empty(), Optional.empty())));
     }
 
-    /// @param pairs labels of the volume without `io.panal.`, with blanks between them
+    /// Returns the spec of a service that mounts the volume `rows`. Only the service `db` mounts the volume
+    /// writable.
+    ///
+    /// @param pairs the volume's labels as `key=value`, without the prefix `io.panal.`, separated by spaces
     private static ServiceSpec specWithVolume(String name, String pairs) {
         ObjectNode spec = (ObjectNode) Codec.JSON.tree(FakeCluster.replicatedSpec(name, 1, "db:1"));
         ObjectNode labels = spec.withArray("/TaskTemplate/ContainerSpec/Mounts")

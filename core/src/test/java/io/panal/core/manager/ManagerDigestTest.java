@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Services that name their image by its tag alone.
+/// Verifies which image digest the manager sends to the nodes for a service that names the image only by tag.
 class ManagerDigestTest {
     private static final String FIRST_DIGEST = "sha256:1";
     private static final String SECOND_DIGEST = "sha256:2";

@@ -26,6 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+/// Verifies the leader's core behaviour in a [FakeCluster]: scheduling, scaling, heartbeat timeouts, leader
+/// changes, and lost or oversized batches.
 class ManagerTest {
     private static final Id<Node> WORKER = new Id<>("node1");
 
@@ -172,7 +174,9 @@ class ManagerTest {
         return Codec.JSON.read(json.getBytes(StandardCharsets.UTF_8), ServiceSpec.class);
     }
 
-    /// After a jump of the leader's clock, all nodes may seem silent. Heartbeats alone would not bring them back.
+    /// Verifies that a heartbeat timeout ends the node's session, which forces the node to reconnect. After a jump
+    /// of the leader's clock, all nodes may seem to have timed out, and heartbeats alone would not make the nodes
+    /// ready again.
     @Test
     void aHeartbeatTimeoutEndsTheNodesSession() {
         FakeCluster cluster = FakeCluster.of(1);
@@ -212,8 +216,8 @@ class ManagerTest {
         assertThat(cluster.view.nodes().require(FakeCluster.MANAGER).isDown()).isTrue();
     }
 
-    /// A session that was opened during a change of leader is unknown to the new leader. Its node would wait for
-    /// orders forever.
+    /// Verifies that any manager ends an unknown session on receiving a heartbeat. A session that was opened
+    /// during a leader change is unknown to the new leader, and the node would wait for orders forever.
     @Test
     void aHeartbeatOfAnUnknownSessionEndsTheSessionOnLeaderAndFollower() {
         var beat = new ManagerEvent.HeartbeatReceived(WORKER, "forgotten");

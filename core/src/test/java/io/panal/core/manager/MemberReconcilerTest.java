@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The leader's orders about the log's members. The simulator's `MembersTest` has both halves together.
+/// Verifies the effects with which the leader makes the Raft membership follow the nodes' roles. The simulator's
+/// `MembersTest` tests the leader's side and the nodes' side together.
 class MemberReconcilerTest {
     private static final Id<Node> LEADER = FakeCluster.MANAGER;
     private static final Id<Node> OTHER = new Id<>("node1");

@@ -11,6 +11,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
+/// Verifies the restart timing of the replicas of a clustered service, such as a database whose health check needs
+/// a quorum.
 class MemberRestartsTest {
     private final FakeCluster cluster = FakeCluster.of(2);
 

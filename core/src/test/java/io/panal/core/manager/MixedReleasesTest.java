@@ -23,6 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Verifies that, during a rolling upgrade, a request for a new feature is rejected until all nodes run a Panal
+/// release that supports the feature.
 class MixedReleasesTest {
     private record Wish(String name, @Since("0.3.0") String schedule) {}
 

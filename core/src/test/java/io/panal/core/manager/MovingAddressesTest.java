@@ -32,7 +32,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The leader's part in moving addresses. `node2` fails the constraint.
+/// Verifies the leader's handling of moving addresses (virtual IPs that fail over between nodes): candidates,
+/// holders, hooks and problems. `node2` does not satisfy the address's constraint.
 class MovingAddressesTest {
     private static final String ADDRESS = "192.0.2.10";
 

@@ -13,6 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Verifies that a deployer (a non-admin user) cannot hijack another stack's reference by creating a service,
+/// middleware or network with the referenced name.
 class NameClaimsTest {
     private final TenantCluster swarm = new TenantCluster();
 

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
+/// Verifies how the leader creates, distributes and rotates the keys of encrypted overlay networks.
 class NetworkKeysTest {
     private static final Duration ROTATION_PERIOD = Duration.ofMinutes(2);
 

@@ -12,7 +12,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/// The addresses to which a node opens its firewall.
+/// Verifies the list of peer addresses that the leader sends to a node, and that the node allows through the
+/// firewall.
 class NodeAddressesTest {
     private static final Id<Node> LATE = new Id<>("late");
 

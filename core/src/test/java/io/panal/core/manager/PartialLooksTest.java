@@ -22,7 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A leader that follows changes comes to the same result as a new one, which reads everything.
+/// Verifies that a leader that reconciles incrementally reaches the same result as a new leader, which reads the
+/// whole cluster state.
 class PartialLooksTest {
     private static final int WORKERS = 5;
 
@@ -95,7 +96,8 @@ class PartialLooksTest {
         cluster.deliver(new ManagerEvent.Reported(node.id, node.session, node.allReports()));
     }
 
-    /// Each node reports once, so that updates are still in progress at the next event.
+    /// Advances the time by 100 ms and lets each node report only once, so that updates are still in progress at
+    /// the next event.
     private void step() {
         cluster.now = cluster.now.plusMillis(100);
         for (FakeNode node : List.copyOf(cluster.nodes.values())) {

@@ -27,9 +27,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Tasks without an address or node are not tried in each turn, and still never wait while they could go on.
+/// Verifies that the leader does not retry tasks without an address or a node in every turn, yet never leaves a
+/// task pending that could proceed.
 class PendingTaskRetriesTest {
-    /// Each node has four cores.
+    /// Returns a service spec that reserves `cores` CPU cores for each task. Each fake node has four cores.
     private static ServiceSpec spec(String name, int replicas, int cores, boolean isInNetwork) {
         return read(
                 """

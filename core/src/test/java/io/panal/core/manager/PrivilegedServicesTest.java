@@ -10,6 +10,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/// Verifies the warning that a privileged service in a stack can give root access to the stack's deployers
+/// (non-admin users).
 class PrivilegedServicesTest {
     private final TenantCluster swarm = new TenantCluster();
 

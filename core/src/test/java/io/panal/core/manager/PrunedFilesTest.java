@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Verifies who may delete or restore the pruned secrets and configs that the leader keeps for a stack's rollback.
 class PrunedFilesTest {
     private final TenantCluster swarm = new TenantCluster();
 
@@ -22,7 +23,10 @@ class PrunedFilesTest {
         swarm.putUser("ana", "shop", "");
     }
 
-    /// Deploys a release with the file `shop_key`, and one that prunes it. Returns the file's path.
+    /// Deploys a release with the secret or config `shop_key`, and then a release that prunes the file.
+    ///
+    /// @param kind the file's kind, `Secret` or `Config`
+    /// @return the file's path in the Engine API
     private String deployAndPrune(String user, String kind) {
         String path = "/%ss/".formatted(kind.toLowerCase(Locale.ROOT));
         String id = swarm.assertAccepted(

@@ -15,6 +15,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
+/// Verifies that a command is idempotent when retried after a lost response, and that the retry gets the correct
+/// response.
 class RepetitionTest {
     private static final Id<Config> ID = new Id<>("cfgid");
 
@@ -49,7 +51,8 @@ class RepetitionTest {
         assertThat(retry(new Command.CreateService(new Id<>("other"), spec, ""))).isInstanceOf(Response.NameTaken.class);
     }
 
-    /// The first answer was lost, and a user removed the object before the second attempt arrived.
+    /// Verifies that a retry does not recreate an object when the first response was lost and a user removed the
+    /// object before the retry arrived.
     @Test
     void aRetriedCreateDoesNotRecreateARemovedObject() {
         cluster.submit(create("cfgid"));

@@ -25,7 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Whether a task that has ended is replaced depends on its service's restart policy. Includes jobs.
+/// Verifies that the restart policy of a service or job decides whether and when a task that has ended is
+/// replaced.
 class RestartTest {
     @Test
     void aFailedTaskIsReplacedInItsSlotAfterTheDelay() {
@@ -75,7 +76,8 @@ class RestartTest {
                         task.status().state() == TaskState.COMPLETE && task.desiredState() == TaskState.COMPLETE);
     }
 
-    /// The docker client counts a job's completions by slot, from 0, and waits forever for a missing one.
+    /// Verifies that a job's slots are numbered from 0 without gaps, even after failures. The docker client counts
+    /// completions by slot, from 0, and waits forever for a missing slot.
     @Test
     void aJobsSlotsCountFromZeroAlsoWhenTheirTasksFail() {
         FakeCluster cluster = FakeCluster.of(1);
@@ -199,7 +201,8 @@ class RestartTest {
                 """.formatted(name, image, more).getBytes(StandardCharsets.UTF_8), ServiceSpec.class);
     }
 
-    /// Two running tasks could write to the same volume.
+    /// Verifies that a replacement does not start while the old task is within its stop grace period, because two
+    /// running tasks could write to the same volume.
     @Test
     void aReplacementWaitsForTheOldTasksStopGracePeriod() {
         FakeCluster cluster = FakeCluster.of(0);
@@ -224,7 +227,8 @@ class RestartTest {
                 """.formatted(image).getBytes(StandardCharsets.UTF_8), ServiceSpec.class);
     }
 
-    /// The delay of each task that replaced another, in milliseconds, by the length of its crash loop.
+    /// Returns a map that later commits fill with the start delay of each replacement task, in milliseconds, by
+    /// the number of consecutive crashes.
     private static Map<Integer, Long> recordRestartDelays(FakeCluster cluster, Id<Service> service) {
         Map<Integer, Long> delays = new TreeMap<>();
         cluster.onCommit = view -> view.tasksOf(service)

@@ -35,7 +35,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Who has a route, what nodes learn of it, and when its certificate is due.
+/// Verifies which service owns an HTTPS route, which route data the nodes receive, and when a route's certificate
+/// is ordered or renewed.
 class RoutesTest {
     private static final String ACME_DIRECTORY = "https://ca.example/dir";
     private static final String PORT =

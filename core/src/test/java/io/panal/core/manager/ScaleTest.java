@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
+/// Verifies the leader's behaviour in large clusters, with up to 1,000 nodes or 10,000 tasks.
 class ScaleTest {
     @Test
     void tenThousandTasksAreScheduledOnFiveHundredNodesInOneTurn() {

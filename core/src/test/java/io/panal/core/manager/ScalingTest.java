@@ -32,7 +32,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.node.ObjectNode;
 
-/// How the count follows the load, and what it means beside updates, rollbacks and volumes.
+/// Verifies autoscaling: how the replica count follows the load, and how scaling interacts with updates, rollbacks
+/// and volumes.
 class ScalingTest {
     private static final String ROUTE = "io.panal.https=a.test:80 ";
     private static final String DEFAULT_LABELS = ROUTE + "min=0 max=10 requests=20 idle=60s cooldown=30s";
@@ -40,8 +41,12 @@ class ScalingTest {
     private final FakeCluster cluster = FakeCluster.of(2);
     private Id<Service> web = new Id<>("none");
 
-    /// @param labels without the prefix, unless they have a dot
-    /// @param container more fields of the container
+    /// Returns the spec of the autoscaled service `web`.
+    ///
+    /// @param labels the labels as `key=value`, separated by spaces; a key without a dot gets the prefix of the
+    ///     scaling labels
+    /// @param container the additional JSON fields of the container spec
+    /// @param more the additional JSON fields of the service spec
     private static ServiceSpec spec(String labels, String image, String container, String more) {
         String named = Stream.of(labels.split(" +"))
                 .map(label -> label.split("=", 2))
@@ -62,7 +67,9 @@ class ScalingTest {
         cluster.settle();
     }
 
-    /// All load is on the first node.
+    /// Lets the nodes report a constant load for `seconds` seconds. All load is on the first node.
+    ///
+    /// @param silent the IDs of the nodes that send no reports
     private void reportLoad(int amount, int seconds, String... silent) {
         for (Instant end = cluster.now.plusSeconds(seconds); cluster.now.isBefore(end); ) {
             for (FakeNode node : cluster.nodes.values()) {

@@ -22,7 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Jobs run at their scheduled times. The cluster's clock starts at midnight.
+/// Verifies that jobs with a cron schedule run at the scheduled times. The fake cluster's clock starts at
+/// midnight.
 class SchedulesTest {
     private static final String JOB_MODE = "{\"ReplicatedJob\": {\"MaxConcurrent\": 1, \"TotalCompletions\": 1}}";
 
@@ -134,7 +135,8 @@ class SchedulesTest {
         assertThat(startedRunCount(job)).isEqualTo(runs + 1);
     }
 
-    /// The job runs at one o'clock. The clock is set twenty minutes before or after that.
+    /// Verifies that a clock jump across a scheduled time neither skips nor repeats the run. The job runs at one
+    /// o'clock, and the clock jumps twenty minutes before or after that time.
     @ParameterizedTest(name = "at {0} min by {1} min: {2} runs, {3} after another hour")
     @CsvSource({
         "40,  30, 1, 2", // forward past the run: the job runs immediately

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/// Verifies the parsing of subnets in CIDR notation.
 class SubnetTest {
     @Test
     void hostBitsAreCleared() {

@@ -13,8 +13,10 @@ import io.panal.core.store.View;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
+/// Verifies the task events that [ClusterEvents] derives from committed batches.
 class TaskEventsTest {
-    /// A client that receives all events knows all tasks and their states.
+    /// Verifies that a client that receives all task events can rebuild the set of tasks and the state of each
+    /// task.
     @Test
     void taskEventsSufficeToRebuildAllTaskStates() {
         FakeCluster cluster = FakeCluster.of(2);

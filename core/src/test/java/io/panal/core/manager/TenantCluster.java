@@ -14,14 +14,17 @@ import io.panal.core.model.Deployment;
 import io.panal.core.model.User;
 import java.util.Optional;
 
-/// A leader that gets the API's requests from several users. Bodies have single quotes.
+/// A [FakeCluster] whose leader receives Engine API requests from an administrator and from deployers (non-admin
+/// users). JSON bodies are written with single quotes.
 final class TenantCluster {
     static final String ADMIN = "root";
 
     final FakeCluster cluster = FakeCluster.of(0);
     private int ids;
 
-    /// @param request the method, the path and the query
+    /// Passes an HTTP request to the [ClusterApi], and returns the result without submitting any command.
+    ///
+    /// @param request the method, the path and the query, such as `POST /services/create?deployment=1`
     ApiResult handle(String request, String body) {
         String[] parts = request.split("[ ?]", 3);
         return new ClusterApi(() -> "id" + ++ids, new FakeKeys())
@@ -69,7 +72,9 @@ final class TenantCluster {
         return cluster.view.userNamed(name).orElseThrow();
     }
 
-    /// Creates or replaces a deployer.
+    /// Creates or replaces a deployer that may deploy `stack`.
+    ///
+    /// @param grants the JSON members of the user's `Grants` object
     Response.Done putUser(String name, String stack, String grants) {
         String action = cluster.view
                 .userNamed(name)
@@ -83,14 +88,19 @@ final class TenantCluster {
                                 .formatted(stack, grants, name.hashCode())));
     }
 
-    /// @param name the stack, a slash and the full name
-    /// @param labels more labels, each after a comma
+    /// Returns the JSON members `Name` and `Labels` for an object that belongs to a stack.
+    ///
+    /// @param name the stack, a slash and the object's full name
+    /// @param labels the additional labels, each preceded by a comma
     static String nameAndLabelsJson(String name, String labels) {
         String[] parts = name.split("/", 2);
         return "'Name':'%s','Labels':{'%s':'%s'%s}".formatted(parts[1], Deployment.STACK, parts[0], labels);
     }
 
-    /// @param container more members of the container's spec, each after a comma
+    /// Returns the JSON spec of a service in a stack.
+    ///
+    /// @param name the stack, a slash and the service's full name
+    /// @param container the additional members of the container spec, each preceded by a comma
     static String spec(String name, String labels, String container) {
         return "{%s,'TaskTemplate':{'ContainerSpec':{'Image':'web'%s}}}".formatted(nameAndLabelsJson(name, labels), container);
     }
@@ -100,7 +110,7 @@ final class TenantCluster {
                 .formatted(kind, id, name);
     }
 
-    /// Returns the creation of a service as a new release.
+    /// Returns the command that creates a service as part of a new stack release.
     Command createCommand(String spec) {
         return command("POST /services/create?deployment=run" + ++ids, spec);
     }

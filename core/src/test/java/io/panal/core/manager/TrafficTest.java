@@ -25,7 +25,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.aggregator.ArgumentsAccessor;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Which requests make a route a problem, and which fail an update.
+/// Verifies which error rates of HTTP requests mark a route as a problem, and which error rates fail a rolling
+/// update.
 class TrafficTest {
     private final FakeCluster cluster = FakeCluster.of(2);
     private final Id<Service> web = cluster.create(spec("old", 1, "", "pause"));
@@ -66,7 +67,8 @@ class TrafficTest {
                 List.of());
     }
 
-    /// Each task gets ten requests.
+    /// Reports ten requests for each running task, with `oldErrors` errors for each old task and `newErrors`
+    /// errors for each updated task.
     private void reportTaskTraffic(Id<Node> node, int oldErrors, int newErrors) {
         report(
                 node,

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Replacement of a service's tasks after a change of its spec.
+/// Verifies rolling updates and rollbacks: how a service's tasks are replaced after a change of the spec.
 class UpdateTest {
     @Test
     void anUpdateReplacesOneTaskAfterTheOther() {
@@ -165,7 +165,8 @@ class UpdateTest {
         assertThat(cluster.service(web).updateStatus()).isEmpty();
     }
 
-    /// Fake nodes report no result of a pull, as if their registry hung.
+    /// Verifies that an update keeps the old task during the image pull only while the node is up and supports
+    /// early pulls. Fake nodes never report the result of a pull, as if the registry hung.
     @ParameterizedTest(name = "pulls early: {0}")
     @CsvSource({"true,web:1", "false,web:2"})
     void anUpdateWaitsForAPrePullOnlyOnALiveNodeThatSupportsIt(boolean pullsEarly, String expected) {

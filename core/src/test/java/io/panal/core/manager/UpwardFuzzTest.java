@@ -36,9 +36,11 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Random messages of every kind that a node can send, made from the records' types. Whatever can be decoded must cause
-/// no exception in the leader or in the list of problems: [FakeCluster] fails even for one that is survived.
-/// `-Dpanal.seeds=FROM-TO` runs other seeds.
+/// Verifies by fuzzing that no decodable message from a node causes an exception in the leader or in the list of
+/// problems.
+///
+/// The test generates random messages of every kind from the record types. [FakeCluster] fails even for an
+/// exception that the leader survives. `-Dpanal.seeds=FROM-TO` runs other seeds.
 class UpwardFuzzTest {
     private static final Id<Node> HOSTILE = new Id<>("node2");
     private static final List<Long> NUMBERS = List.of(0L, 1L, 1L, 2L, -1L, 80L, Long.MAX_VALUE, Long.MIN_VALUE);
@@ -158,7 +160,8 @@ class UpwardFuzzTest {
         }
     }
 
-    /// A node that is down most of the time would have no tasks to report about.
+    /// Submits the command with a probability of 1 in 20, because a node that is down most of the time would have
+    /// no tasks to report about.
     private void submitRarely(Command command) {
         if (random.nextInt(20) == 0) {
             cluster.submit(command);

@@ -32,6 +32,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/// Verifies that the volume moves, backups, backup checks and failovers of a deployer (a non-admin user) never
+/// affect another stack's volumes or an administrator's services.
 class VolumeReachTest {
     private static final Id<User> ANA = new Id<>("ana");
     private static final Id<Node> WORKER = new Id<>("node1");
@@ -64,7 +66,9 @@ class VolumeReachTest {
         return "'%s':'%s'".formatted(Deployment.STACK, name.split("_", 2)[0]);
     }
 
-    /// Returns a bind mount for a path, and otherwise that of a volume: `NAME,LABEL=VALUE`.
+    /// Returns the JSON of a mount.
+    ///
+    /// @param text an absolute path for a bind mount, or `NAME,LABEL=VALUE` for a volume
     private static String mount(String text) {
         if (text.startsWith("/")) {
             return "{'Type':'bind','Source':'%s','Target':'/host','ReadOnly':true}".formatted(text);
@@ -141,7 +145,10 @@ class VolumeReachTest {
         return cluster.view.volumeNamed(name).orElseThrow();
     }
 
-    /// Deploys services that only an agent on `shop_c` and `bank_data` would tie together.
+    /// Deploys the stacks `shop` and `bank` with separate groups of volumes. Only an agent service that mounts
+    /// both `shop_c` and `bank_data` would merge the groups.
+    ///
+    /// @param labels the additional labels of the volume `shop_a`
     private void deployStacks(String labels) {
         deploy(spec("shop_web", BACKED_UP, "shop_b"), true);
         deploy(spec("shop_db", "shop_b", "shop_c"), true);

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
+/// Verifies when a Raft member's [Candidacy] probes the leader, responds to pre-votes and starts an election.
 class CandidacyTest {
     private static final Id<Node> A = new Id<>("a");
     private static final Id<Node> B = new Id<>("b");
@@ -38,7 +39,8 @@ class CandidacyTest {
         return new RaftStatus(Role.FOLLOWER, Optional.empty(), Duration.ZERO, ALL);
     }
 
-    /// Returns the effects of an event, and answers each [Candidacy.QueryRaftStatus].
+    /// Delivers an event to the member and returns the effects. Responds to each [Candidacy.QueryRaftStatus] with
+    /// the simulated Raft state.
     private List<Effect> deliver(Event event) {
         List<Effect> effects = new ArrayList<>();
         for (Effect effect : member.on(event, now)) {
@@ -50,7 +52,7 @@ class CandidacyTest {
         return effects;
     }
 
-    /// Wakes the member at each time that it asks for.
+    /// Advances the time, wakes the member at each requested time, and returns the resulting effects.
     private List<Effect> advanceTime(Duration time) {
         Instant end = now.plus(time);
         List<Effect> effects = new ArrayList<>();

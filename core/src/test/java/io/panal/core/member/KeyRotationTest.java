@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Verifies the order of the steps with which [KeyRotation] replaces the key that encrypts the Raft log.
 class KeyRotationTest {
     private static final long OLD = 1;
     private static final long DESIRED = 2;

@@ -19,6 +19,8 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
+/// Verifies how a [LeaderRequest] forwards a command or a read to the leader, retries after a lost leader, and
+/// times out.
 class LeaderRequestTest {
     private static final Instant BEGIN = Instant.EPOCH;
     private static final Instant DEADLINE = BEGIN.plusSeconds(20);

@@ -12,6 +12,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
+/// Verifies which managers [LogAdmission] allows to make Raft calls to this member, also while this member is
+/// joining or lags behind.
 class LogAdmissionTest {
     private static final Optional<Id<Node>> NO_LEADER = Optional.empty();
 
@@ -54,7 +56,8 @@ class LogAdmissionTest {
         assertThat(isAdmitted("former", localMembership(NO_LEADER))).isFalse();
     }
 
-    /// A member that receives the log from its beginning finds old lists of members there.
+    /// Verifies that a joining member admits the current members. A member that receives the log from the
+    /// beginning finds outdated member lists in the log.
     @Test
     void aJoinerAdmitsCurrentMembersDespiteOldConfigurationsInItsLog() {
         admission = new LogAdmission(ids("b", "c"));

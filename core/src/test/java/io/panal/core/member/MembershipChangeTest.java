@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
+/// Verifies the steps and retries with which a [MembershipChange] adds or removes a Raft member.
 class MembershipChangeTest {
     private static final MemberId JOINER = MemberId.parse("b.2");
 
@@ -54,7 +55,8 @@ class MembershipChangeTest {
         assertThat(deliver(removing, new MembersListed(members("a.1", "c.1")))).isEqualTo(new End(new Done()));
     }
 
-    /// Two removals at the same time must leave one member.
+    /// Verifies that the removal of the last member fails, because two concurrent removals must not empty the Raft
+    /// group.
     @Test
     void theLastMemberIsNeverRemoved() {
         MembershipChange removing = MembershipChange.forRemoval(new Id<>("b"));
@@ -73,7 +75,8 @@ class MembershipChangeTest {
         assertThat(deliver(removing, new MembersListed(members("a.1", "b.2")))).isEqualTo(new End(new Done()));
     }
 
-    /// A request from the node's earlier membership may still be in progress. It must not end the new membership.
+    /// Verifies that a stale join request does not end the node's newer membership. A request from an earlier
+    /// membership may still be in progress.
     @Test
     void aStaleJoinRequestKeepsTheNewerMembership() {
         deliver(adding, new MembersListed(members("a.1")));

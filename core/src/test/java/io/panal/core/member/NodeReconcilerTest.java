@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The next step of a node. Each case names what differs from a settled manager with the log `n.1` of generation 2.
+/// Verifies the next step that a node takes towards the desired role. Each case lists the differences from a
+/// settled manager with the log `n.1` of generation 2.
 class NodeReconcilerTest {
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
     private static final String SETTLED_MANAGER =

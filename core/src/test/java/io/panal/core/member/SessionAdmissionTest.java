@@ -13,7 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/// Which of two hosts with one identity gets the session.
+/// Verifies which host gets the node's session when two hosts, such as a machine and a clone, have the same node
+/// identity.
 class SessionAdmissionTest {
     private static final Upward.Hello ORIGINAL = hello("original", "10.0.0.2");
     private static final Upward.Hello CLONE = hello("clone", "10.0.0.3");

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
-/// Tests when a stuck leader gives up its leadership.
+/// Verifies when [StallPolicy] makes a stuck leader fail the waiting requests and transfer the leadership.
 class StallPolicyTest {
     private final StallPolicy policy = new StallPolicy();
     private long event;

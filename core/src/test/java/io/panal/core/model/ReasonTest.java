@@ -9,6 +9,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
+/// Verifies that the reason code of a task or node status survives serialization, and is derived from the message
+/// for data of the previous Panal release.
 class ReasonTest {
     private static <T> T roundTrip(Object value, Class<T> type) {
         return Codec.BINARY.read(Codec.BINARY.write(value), type);

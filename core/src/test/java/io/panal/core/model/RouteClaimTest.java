@@ -14,6 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/// Verifies how a service's `io.panal.https` labels and Traefik labels are parsed into routes and rules.
 class RouteClaimTest {
     private static final String PORT = "traefik.http.services.s.loadbalancer.server.port";
 
@@ -92,7 +93,8 @@ class RouteClaimTest {
                 .contains(reason);
     }
 
-    /// If such labels are stored, the route must not open without its guard.
+    /// Returns the first error message for invalid labels, and asserts that the labels yield no route. If such
+    /// labels are stored, the route must not open without its guard (access rule).
     private static String firstError(Map<String, String> labels) {
         Settings settings = Settings.ofService(labels);
         assertThat(settings.routeClaim().routes()).isEmpty();
@@ -111,7 +113,11 @@ class RouteClaimTest {
         assertThat(Settings.ofService(labels).routeClaim().problem()).contains("6000 characters");
     }
 
-    /// @param more labels below `traefik.`, with blanks between them; `r.` is the router, and `m.` the middlewares
+    /// Returns the routes that a service claims with a Traefik router rule, and asserts that the claim has either
+    /// routes or a problem.
+    ///
+    /// @param more the additional labels below `traefik.`, separated by spaces; `r.` abbreviates the router, and
+    ///     `m.` the middlewares
     private static RouteClaim resolveTraefikLabels(String rule, String more) {
         Map<String, String> labels =
                 new TreeMap<>(Map.of("traefik.enable", "true", PORT, "80", "traefik.http.routers.r.rule", rule));

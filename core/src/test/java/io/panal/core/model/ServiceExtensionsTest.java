@@ -16,6 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Verifies that [ServiceExtensions], the service options that Docker's spec lacks, are written to labels and
+/// parsed from labels.
 class ServiceExtensionsTest {
     @Test
     void extensionsSurviveARoundTripThroughLabels() {
@@ -84,7 +86,8 @@ class ServiceExtensionsTest {
                 .contains(reason);
     }
 
-    /// A spec may be older than the checks of new ones, and a leader that cannot read one would stop.
+    /// Verifies that an invalid label yields an error value while the other labels still apply. A stored spec may
+    /// predate the current validation, and a leader that cannot parse a spec would stop.
     @Test
     void anInvalidLabelIsAnErrorAndTheOtherLabelsStillApply() {
         Map<String, String> labels =

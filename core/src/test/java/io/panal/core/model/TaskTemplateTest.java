@@ -13,8 +13,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/// Verifies the expansion of Go templates in service specs, including the resource limits for untrusted templates.
 class TaskTemplateTest {
-    /// A new one each time, because its templates share a budget.
+    /// Returns a new [TaskTemplate] for each call, because all expansions of an instance share a budget.
     private static TaskTemplate newTemplate() {
         return TaskTemplate.forValidation(Map.of("zone", "east"));
     }

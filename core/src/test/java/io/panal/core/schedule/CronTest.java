@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Verifies the parsing of cron expressions, and the computation of the next run time.
 class CronTest {
     @ParameterizedTest(name = "{0} after {1}")
     @CsvSource(delimiter = '|', textBlock = """
@@ -35,7 +36,8 @@ class CronTest {
         assertThat(Cron.of(expression, "").next(after)).contains(next);
     }
 
-    /// In Madrid, 2:00 becomes 3:00 on 29 March 2026, and 3:00 becomes 2:00 on 25 October.
+    /// Verifies that daylight saving time neither skips nor repeats a run. In Madrid, 2:00 becomes 3:00 on 29
+    /// March 2026, and 3:00 becomes 2:00 on 25 October.
     @ParameterizedTest(name = "{0} after {1}")
     @CsvSource(delimiter = '|', textBlock = """
             0 3 * * *    | 2026-07-01T00:00:00Z | 2026-07-01T01:00:00Z

@@ -10,10 +10,12 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Verifies which unused images [ImageBudget] evicts to keep the limits on image bytes and disk usage.
 class ImageBudgetTest {
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
 
-    /// Each image has 100 bytes of its own; `a` and `b` share 50, and `c` shares 1,000 with one that is in use.
+    /// The stored images for all cases. Each image has 100 exclusive bytes; `a` and `b` share 50 bytes, and `c`
+    /// shares 1,000 bytes with an image that is in use.
     private static final List<ImageBudget.Image> IMAGES = List.of(
             image("c", true, 10, Map.of("c", 100L, "base", 1_000L)),
             image("a", true, 30, Map.of("a", 100L, "ab", 50L)),

@@ -28,6 +28,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.node.ObjectNode;
 
+/// Verifies how the leader's [ImageDistribution] directs a node to a peer or to the registry for each blob of an
+/// image.
 class ImageDistributionTest {
     private static final String IMAGE = "sha256:aa";
     private static final String LAYER = "sha256:bb";
@@ -35,7 +37,7 @@ class ImageDistributionTest {
 
     private final ImageDistribution sharing = new ImageDistribution();
     private final Map<Id<Node>, List<LeaderImageMessage>> sentMessages = new TreeMap<>();
-    /// The node with the swarm's own registry, as last sent to each node.
+    /// The node that hosts the swarm's built-in registry, as last announced to each node.
     private final Map<Id<Node>, Optional<Id<Node>>> registryHosts = new TreeMap<>();
 
     private View view = View.EMPTY;
@@ -61,7 +63,7 @@ class ImageDistributionTest {
         return node;
     }
 
-    /// A node with a task that uses the image.
+    /// Adds a node with an assigned task that uses the test image, and returns the node's ID.
     private Id<Node> addNodeWithTask(String name) {
         Id<Node> node = addNode(name);
         Task.Origin origin = new Task.Origin(new Id<Service>("service"), 1, REVISION, 0);
@@ -97,7 +99,8 @@ class ImageDistributionTest {
         sendFromNode(node, new NodeImageMessage.Seeks(request, IMAGE, LAYER, failed));
     }
 
-    /// Returns the lender, `registry`, or `nothing` if the request is still waiting.
+    /// Returns the source that the leader has assigned to a node's blob request: the ID of a peer, `registry`, or
+    /// `nothing` if the request is still pending.
     private String assignedSource(Id<Node> node, long request) {
         return sentMessages.getOrDefault(node, List.of()).stream()
                 .flatMap(word -> word instanceof LeaderImageMessage.Source source && source.request() == request
@@ -313,7 +316,8 @@ class ImageDistributionTest {
         assertThat(assignedSource(worker, 1)).isEqualTo("builder");
     }
 
-    /// Advances the time; nodes keep reporting their transfers.
+    /// Advances the time in steps of five seconds, while the nodes keep reporting that the transfers are in
+    /// progress.
     private void advanceWithProgress(List<Id<Node>> nodes, Duration time) {
         for (Duration gone = Duration.ZERO; gone.compareTo(time) < 0; gone = gone.plusSeconds(5)) {
             advanceTime(Duration.ofSeconds(5));

@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
+/// Verifies the index of allocated IP addresses that a [View] maintains for each network.
 class AddressLeasesTest {
     private static final Id<Network> NETWORK = new Id<>("network");
     private static final long FIRST_ADDRESS = Ipv4Addresses.parse("10.0.0.0");
@@ -29,7 +30,8 @@ class AddressLeasesTest {
                 new Task.Attachment(NETWORK, List.of(text, "fd00::1/64"), List.of())));
     }
 
-    /// Leases equal the result of a search through all owners, however these change.
+    /// Verifies that the index of allocated addresses equals a scan of all owners, after each random addition or
+    /// removal of an owner.
     @Test
     void theIndexMatchesAFullScanAfterRandomChanges() {
         Random random = new Random(7);
@@ -52,7 +54,8 @@ class AddressLeasesTest {
         assertIndexMatches(Snapshot.read(Snapshot.write(view)).leases(), new TreeSet<>(owners.values()), FIRST_ADDRESS, FIRST_ADDRESS + ADDRESS_COUNT);
     }
 
-    /// A batch contains its changes in the order of their kinds and ids.
+    /// Verifies that an address stays allocated when a batch adds the new owner before deleting the previous
+    /// owner. The changes of a batch are ordered by kind and ID.
     @Test
     void anAddressReassignedWithinABatchStaysAllocated() {
         View before = View.EMPTY.after(new Batch(Instant.EPOCH, List.of(putGuestWithAddress(2, FIRST_ADDRESS))));

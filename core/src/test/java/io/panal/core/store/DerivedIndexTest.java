@@ -25,7 +25,8 @@ import java.util.stream.StreamSupport;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// After any sequence of batches, the derived values equal the results of a search through all objects.
+/// Verifies that, after any sequence of batches, the incrementally maintained indexes and totals of a [View] equal
+/// the results of a full scan.
 class DerivedIndexTest {
     private static final Instant NOW = Instant.parse("2026-01-02T03:04:05Z");
     private static final int IDS_PER_KIND = 6;
@@ -86,7 +87,8 @@ class DerivedIndexTest {
         }
     }
 
-    /// Like the leader, keeps a revision as long as a task uses it, and never changes it.
+    /// Creates a random revision, or deletes an unused revision. Like the leader, never changes a revision, and
+    /// keeps a revision while a task uses the revision.
     private void addOrDeleteRevision(Draft draft) {
         Id<Revision> id = randomId("revision");
         boolean isUsed = draft.view().loads().isUsed(id);
@@ -147,8 +149,8 @@ class DerivedIndexTest {
                         .toList());
     }
 
-    /// AssertJ's `containsExactly` compares each element with every other, which would take most of this test's
-    /// time.
+    /// Asserts that both sequences have equal elements in the same order. Avoids AssertJ's `containsExactly`,
+    /// which compares all pairs of elements and would take most of this test's time.
     private static <T> void assertSameElements(Iterable<T> derived, List<T> found) {
         assertThat(StreamSupport.stream(derived.spliterator(), false).toList()).isEqualTo(found);
     }

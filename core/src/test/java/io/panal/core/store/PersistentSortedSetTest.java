@@ -9,13 +9,17 @@ import java.util.TreeSet;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/// Verifies the persistent sorted set [PersistentSortedSet] against a [TreeSet].
 class PersistentSortedSetTest {
-    /// Many elements have the same number.
+    /// The element order for all tests. Seven consecutive values share a numeric sort key, so the comparator must
+    /// break many ties.
     private static final PersistentSortedSet.Order<Integer> ORDER =
             new PersistentSortedSet.Order<>(value -> value / 7, Comparator.naturalOrder());
 
-    /// @param within the range of values: with 50, elements are often added and removed again; 5,000 give several
-    ///     levels
+    /// Verifies that the set matches a [TreeSet] after each random insertion or removal.
+    ///
+    /// @param within the exclusive upper bound of the values: with 50, elements are often added and removed again;
+    ///     5,000 gives a tree of several levels
     @ParameterizedTest
     @ValueSource(ints = {1, 50, 5_000})
     void matchesATreeSetUnderRandomInsertsAndRemovals(int within) {
@@ -58,7 +62,11 @@ class PersistentSortedSetTest {
         }
     }
 
-    /// @param scale changes at once; they fall into a narrow or a wide range, so that whole branches come and go
+    /// Verifies that many changes in a single edit give the same result as separate changes, and do not modify the
+    /// previous set.
+    ///
+    /// @param scale the average number of changes in an edit; the changes fall into a narrow or a wide range, so
+    ///     that whole branches are added and removed
     @ParameterizedTest
     @ValueSource(ints = {3, 100, 20_000})
     void aBulkEditMatchesSingleEditsAndLeavesThePreviousSetUnchanged(int scale) {

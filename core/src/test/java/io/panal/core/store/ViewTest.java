@@ -15,6 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.node.ObjectNode;
 
+/// Verifies the versions, the indexes and the serialization of a [View], the immutable cluster state.
 class ViewTest {
     private static final Instant NOW = Instant.parse("2026-01-02T03:04:05.678901234Z");
     private static final Id<Service> SERVICE = new Id<>("service1");

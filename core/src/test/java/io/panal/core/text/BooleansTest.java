@@ -6,8 +6,10 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Verifies that booleans are parsed as in Docker, which uses Go's syntax.
 class BooleansTest {
-    /// Docker 28.5 gave these results for `docker create --read-only=...`; an empty column is a refusal.
+    /// Verifies the parser against the results of Docker 28.5 for `docker create --read-only=...`. An empty column
+    /// means that the value is rejected.
     @ParameterizedTest
     @CsvSource({
         "1, true",

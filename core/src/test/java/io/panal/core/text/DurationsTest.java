@@ -6,7 +6,8 @@ import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Docker 28.5 gave these results for `docker create --health-start-period`.
+/// Verifies that durations are parsed and formatted as in Go. The expected results come from Docker 28.5, for
+/// `docker create --health-start-period`.
 class DurationsTest {
     @ParameterizedTest(name = "{0} is {1} ns, written {2}")
     @CsvSource(delimiter = '|', textBlock = """

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Verifies the short, the fully qualified and the table forms of image names.
 class ImageNamesTest {
-    /// Docker 28.5 shows the second column after `docker tag` with the first.
+    /// Verifies the familiar and the fully qualified form of an image name. Docker 28.5 shows the second column
+    /// after `docker tag` with the name in the first column.
     @ParameterizedTest(name = "{0} is {1}")
     @CsvSource(delimiter = '|', textBlock = """
             web                         | web:latest                | docker.io/library/web

@@ -6,8 +6,10 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Verifies that byte sizes are parsed and formatted as in Docker.
 class SizesTest {
-    /// Docker 28.5 gave these results for `docker create --shm-size`; an empty column is a refusal.
+    /// Verifies the parser against the results of Docker 28.5 for `docker create --shm-size`. An empty column
+    /// means that the value is rejected.
     @ParameterizedTest(name = "{0} is {1} bytes")
     @CsvSource(delimiter = '|', textBlock = """
             64       | 64

@@ -26,26 +26,32 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// This node's audit log: a JSON line for each request, in files of which the oldest is dropped. Thread-safe.
+/// Writes this node's audit log: one JSON line for each request, in rotating files. Thread-safe.
 ///
-/// Lines that the disk does not take wait in memory, and [#flush] says so.
+/// Lines that cannot be written to disk are queued in memory, and [#flush] reports the failure.
 public final class AuditLog {
     private static final System.Logger LOG = System.getLogger(AuditLog.class.getName());
     private static final long FILE_BYTES_MAX = 10 << 20;
     private static final int ROTATED_FILES_MAX = 10;
     private static final int PENDING_LINES_MAX = 5_000;
 
-    /// For each user, and for all strangers together, so that a flood does not push the history out.
+    /// Limits the rejected requests that are logged for each user, so that a flood does not push older history out
+    /// of the log. All unknown clients count as one user.
     private static final int REFUSALS_PER_MINUTE_MAX = 200;
+    /// Limits the logged requests that were rejected with status 401.
     private static final int UNAUTHENTICATED_PER_MINUTE_MAX = 10;
 
     private static final int CHANGES_PER_MINUTE_MAX = 600;
-    /// Refusals have their own files, so that they never push a change out.
+    /// The log file for rejected requests, which is separate so that rejections never rotate a change out of the
+    /// log.
     private static final String REFUSALS_FILE = "refused.log";
     private static final String CHANGES_FILE = "audit.log";
 
+    /// The minimum time between two audit lines for the same client's read of unchanged data.
     private static final Duration REPEATED_READ_INTERVAL = Duration.ofHours(1);
 
+    /// Identifies repeated reads of the same version of data by the same client, which are logged only once an
+    /// hour.
     private record ReadKey(String user, String key, String from, int version) {}
 
     private final Path directory;
@@ -54,15 +60,20 @@ public final class AuditLog {
     private final Deque<AuditLine> pendingLines = new ArrayDeque<>();
     private final Map<String, Integer> refusalCountsByUser = new HashMap<>();
 
-    /// By user: lines that were left out, and not yet counted in a line of their own.
+    /// The number of each user's dropped lines that no `audit.omitted` line has reported yet.
     private final Map<String, Integer> omittedCountsByUser = new TreeMap<>();
     private Deadline rateLimitWindow = Deadline.after(Duration.ofMinutes(1));
+    /// The reason why the last write to disk failed; empty after a successful write.
     private String failure = "";
 
+    /// Creates an audit log that writes to files in `directory`. The directory is created at the first write.
     public AuditLog(Path directory) {
         this.directory = directory;
     }
 
+    /// Returns the path of a log file.
+    ///
+    /// @param age the number of rotations; 0 for the current file
     private Path file(String name, int age) {
         return directory.resolve(age == 0 ? name : name + "." + age);
     }
@@ -71,14 +82,15 @@ public final class AuditLog {
         return line.status() / 100 == 4;
     }
 
-    /// Whether a user must wait before the next change, because no line about a change is left out.
+    /// Returns whether a user has reached the limit of changes per minute, and must wait. The changes are
+    /// rate-limited because no audit line about a change may be dropped.
     synchronized boolean isOverBudget(String user) {
         return !rateLimitWindow.isOver() && changeCountsByUser.getOrDefault(user, 0) >= CHANGES_PER_MINUTE_MAX;
     }
 
-    /// Adds one line an hour for each reader, because clients such as the dashboard poll.
+    /// Logs a read access at most once an hour for each client, because clients such as the dashboard poll.
     ///
-    /// @param version differs if what was read has changed, which gets a line at once
+    /// @param version a number that changes with the data that was read; a new number is logged at once
     synchronized void addRead(AuditLine line, int version) {
         recentReads.values().removeIf(Deadline::isOver);
         var reading = new ReadKey(line.user(), line.key(), line.from(), version);
@@ -87,6 +99,8 @@ public final class AuditLog {
         }
     }
 
+    /// Writes a line to the audit log. Only counts the line if the user exceeds the limit of rejected requests, or
+    /// the queue of unwritten lines is full.
     synchronized void add(AuditLine line) {
         changeCountsByUser.merge(line.user(), isRefusal(line) ? 0 : 1, Integer::sum);
         boolean isFlood = isRefusal(line)
@@ -100,9 +114,9 @@ public final class AuditLog {
         var _ = flush();
     }
 
-    /// Writes what waits.
+    /// Writes the queued lines to disk, and resets the rate limits once a minute.
     ///
-    /// @return why that has failed
+    /// @return the reason why the audit log cannot be written; empty on success
     public synchronized Optional<String> flush() {
         if (rateLimitWindow.isOver() && pendingLines.size() < PENDING_LINES_MAX) {
             omittedCountsByUser.forEach((user, count) -> pendingLines.add(new AuditLine(
@@ -137,7 +151,9 @@ public final class AuditLog {
         return Optional.of(failure).filter(reason -> !reason.isEmpty());
     }
 
-    /// Not by a channel, which the interrupt of a client that has left would close.
+    /// Appends a line to the log file, after rotating a full file.
+    ///
+    /// Avoids `FileChannel`, which would be closed by the interrupt that follows a client's disconnect.
     private void append(AuditLine line) throws IOException {
         String name = isRefusal(line) ? REFUSALS_FILE : CHANGES_FILE;
         long length = file(name, 0).toFile().length();
@@ -159,7 +175,7 @@ public final class AuditLog {
         }
     }
 
-    /// The last lines that are wanted, oldest first.
+    /// Returns the newest `count` matching lines, oldest first, including lines that are not yet on disk.
     public List<AuditLine> read(Predicate<AuditLine> matches, int count) throws IOException {
         List<AuditLine> found;
         synchronized (this) {
@@ -189,6 +205,7 @@ public final class AuditLog {
         return found;
     }
 
+    /// Parses one line of a log file; returns an empty stream for a malformed or truncated line.
     private static Stream<AuditLine> parseLine(String line) {
         try {
             return Stream.of(Codec.JSON.read(line.getBytes(ISO_8859_1), AuditLine.class));

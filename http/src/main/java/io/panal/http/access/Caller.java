@@ -28,24 +28,28 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import tools.jackson.databind.JsonNode;
 
-/// Who has sent the request that this thread answers, and what the audit log will say about it.
+/// Holds the identity of the client whose request the current thread serves, and collects the details for the
+/// request's audit line.
 public final class Caller {
     static final ScopedValue<Caller> CURRENT = ScopedValue.newInstance();
 
-    /// The header in which a manager names the caller of a request that it passes on.
+    /// The header in which a manager names the original caller of a forwarded request.
     public static final String HEADER = "X-Panal-Caller";
-    /// The header by which that manager says that the caller is no administrator.
+    /// The header with which a forwarding manager indicates that the original caller is not an administrator.
     public static final String DEPLOYER_HEADER = "X-Panal-Deployer";
     private static final int NAME_MAX = 200;
-    /// The largest config fits, in base 64.
+    /// Limits the request body of a non-admin user. The largest config fits, encoded in Base64.
     private static final int BODY_BYTES_MAX = 1_500_000;
+    /// Limits the number of JSON values in the request body of a non-admin user.
     private static final int BODY_VALUES_MAX = 5_000;
-    /// Smaller documents are covered by what their connection is charged.
+    /// The size up to which a JSON document is not charged to the user's memory account, because the connection's
+    /// charge covers such a document.
     private static final int UNCHARGED_BYTES_MAX = 32 << 10;
-    /// A document is in memory as bytes, as text and as a tree.
+    /// The factor from a JSON document's size to the memory cost: a document is held as bytes, as a string and as
+    /// a tree.
     private static final int DOCUMENT_COPIES = 3;
 
-    /// The largest buffers of operations whose data a container controls.
+    /// The memory that is reserved for the largest buffers of each operation whose data a container controls.
     private static final Map<Operation, Integer> BUFFER_BYTES = Map.of(
             Operation.CONTAINER_LOGS,
             128 << 10,
@@ -60,6 +64,7 @@ public final class Caller {
             Operation.CONTAINER_COPY_TO,
             2 << 20);
 
+    /// The longest time that a request waits for room in the memory account.
     private static final Duration MEMORY_TIMEOUT = Duration.ofSeconds(10);
 
     final Call call;
@@ -71,8 +76,9 @@ public final class Caller {
     private Optional<MemoryAccount.Claim> memory = Optional.empty();
     private ChangedFields changedFields;
 
-    /// Whether its 404 hides something that exists.
+    /// Indicates that the request's 404 response hides an existing object that the user may not see.
     boolean isDenied;
+    /// Indicates that the request's audit line has been written, or is not needed.
     boolean isAuditDone;
     List<String> labelFilters = List.of();
     private volatile boolean hasSubmitted;
@@ -85,19 +91,20 @@ public final class Caller {
                 call.names().getOrDefault("id", call.names().getOrDefault("name", "")), "", List.of());
     }
 
-    /// The present caller, only on the thread that the [Gate] has let in.
+    /// Returns the caller of the current thread's request. Available only on a thread whose request the [Gate] has
+    /// admitted.
     public static Caller current() {
         return CURRENT.get();
     }
 
-    /// Whether this thread answers a user who is no administrator.
+    /// Returns whether the current thread serves a user who is not an administrator.
     public static boolean isLimited() {
         return CURRENT.isBound() && current().nonAdminUser().isPresent();
     }
 
-    /// Trims an answer, or an element of a list, to what the present caller may see.
+    /// Reduces a response, or an element of a list response, to the parts that the current caller may see.
     ///
-    /// @return empty if that is nothing
+    /// @return empty if the caller may not see the object at all
     public static Optional<Object> filterResponse(Object response) {
         Optional<Visibility> visibility = CURRENT.isBound() ? current().visibility() : Optional.empty();
         if (visibility.isEmpty()) {
@@ -107,7 +114,11 @@ public final class Caller {
         return visibility.get().filterResponse(current().operation().orElseThrow(), tree) ? Optional.of(tree) : Optional.empty();
     }
 
-    /// A few bytes of JSON can become an object of hundreds, so a user's body is measured before it is parsed.
+    /// Checks the size of a non-admin user's JSON body before parsing, and charges the user for the memory. A few
+    /// bytes of JSON can become an object of hundreds of bytes.
+    ///
+    /// @throws HttpRefusal 413 if the body has too many bytes or values, 503 if no memory becomes available in
+    ///     time
     public static void requireSmall(byte[] json) throws HttpRefusal {
         if (isLimited()
                 && (json.length > BODY_BYTES_MAX
@@ -119,13 +130,14 @@ public final class Caller {
                     413,
                     "a user's request has at most %d bytes and %d values".formatted(BODY_BYTES_MAX, BODY_VALUES_MAX));
         }
-        // While it waits, the listener's budget pays for the body.
+        // While the request waits for memory, the listener's budget covers the body.
         boolean _ = chargeDocument(json.length, MEMORY_TIMEOUT);
     }
 
-    /// Charges a user for the largest JSON document of the present request, until that request ends.
+    /// Charges a user's memory account for the largest JSON document of the current request, until the request
+    /// ends.
     ///
-    /// @return false if the document is small, or the caller is an administrator
+    /// @return false if nothing is charged, because the document is small or the caller is an administrator
     /// @throws HttpRefusal 503 if the [MemoryAccount] has no room
     public static boolean chargeDocument(long bytes) throws HttpRefusal {
         return chargeDocument(bytes, Duration.ZERO);
@@ -152,7 +164,7 @@ public final class Caller {
         }
     }
 
-    /// Responds to the request, and charges the memory for that to this caller.
+    /// Runs the endpoint, and charges the memory that the endpoint claims to this caller.
     void respond(Endpoint endpoint, Call authorizedCall) throws IOException {
         boolean isRelayedUser =
                 isRelayed && call.exchange().header(DEPLOYER_HEADER).isPresent();
@@ -171,37 +183,43 @@ public final class Caller {
         }
     }
 
+    /// Records the result of authentication: the user, if known, and the cluster state in which the user was
+    /// looked up.
     void setIdentity(Optional<User> knownUser, Optional<View> clusterState) {
         user = knownUser;
         view = clusterState;
         name = knownUser.map(User::name).orElse("unknown");
     }
 
+    /// Returns the request's entry in the table of operations and rights; empty for a route that the table does
+    /// not list.
     public Optional<Operation> operation() {
         return Operation.of(route);
     }
 
-    /// Empty at the daemon's own sockets, whose clients are administrators.
+    /// Returns the authenticated user; empty on the daemon's own sockets, whose clients are administrators.
     public Optional<User> user() {
         return user;
     }
 
-    /// The user, unless it is an administrator.
+    /// Returns the authenticated user, or empty if the caller is an administrator.
     public Optional<User> nonAdminUser() {
         return user.filter(known -> !known.rights().admin());
     }
 
-    /// The state that the leader has confirmed for a user's request.
+    /// Returns the cluster state that the leader has confirmed for a user's request; empty on the daemon's own
+    /// sockets.
     public Optional<View> view() {
         return view;
     }
 
+    /// Returns the filter that decides which objects the caller may see; empty for an administrator.
     public Optional<Visibility> visibility() {
         return nonAdminUser()
                 .map(known -> new Visibility(known, known.rights(), view.orElseThrow()).withFilters(labelFilters));
     }
 
-    /// The caller's name, as in [AuditLine#user].
+    /// Returns the caller's name for the audit log, in the format of [AuditLine#user].
     public String name() {
         if (name.isEmpty()) {
             Exchange exchange = call.exchange();
@@ -220,6 +238,7 @@ public final class Caller {
         return name;
     }
 
+    /// Returns the name of a UID from `/etc/passwd`, or the number if the name is unknown.
     private static String accountName(int uid) {
         String number = Integer.toUnsignedString(uid);
         try {
@@ -236,12 +255,14 @@ public final class Caller {
         }
     }
 
-    /// The name in the path, until [#recordChange] knows better.
+    /// Returns the name of the request's target object: the name or id in the path, until [#recordChange] records
+    /// the resolved name.
     String objectName() {
         return changedFields.object();
     }
 
-    /// Its command is on its way to the leader.
+    /// Records for the audit log that the caller's command is being submitted to the leader, and which fields the
+    /// command changes.
     public void recordSubmission(ChangedFields change) {
         recordChange(change);
         hasSubmitted = true;
@@ -251,12 +272,13 @@ public final class Caller {
         return hasSubmitted;
     }
 
-    /// Without an object, it keeps the one that it has.
+    /// Sets the object, the stack and the changed fields for the audit line. Keeps the previous object and stack
+    /// if `next` names no object.
     void recordChange(ChangedFields next) {
         changedFields = next.object().isEmpty() ? new ChangedFields(changedFields.object(), changedFields.stack(), next.fields()) : next;
     }
 
-    /// An administrator's `GET /swarm` contains the join tokens.
+    /// Returns whether the request is an administrator's `GET /swarm`, whose response contains the join tokens.
     boolean readsJoinTokens() {
         return operation().equals(Optional.of(Operation.SWARM_INSPECT))
                 && nonAdminUser().isEmpty();
@@ -268,7 +290,10 @@ public final class Caller {
                 .orElseGet(() -> !route.isEmpty() && !route.matches("(GET|HEAD) .*(?<!/get|/ws)"));
     }
 
-    /// For a route outside the table, from its words: `POST /containers/{name}/start` is `container.start`.
+    /// Returns the name of the request's action for the audit log.
+    ///
+    /// For a route outside the table of operations, the name is derived from the path:
+    /// `POST /containers/{name}/start` becomes `container.start`.
     String action() {
         if (operation().equals(Optional.of(Operation.SERVICE_UPDATE))
                 && call.query().text("rollback").equals("previous")) {

@@ -9,21 +9,26 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/// Computes costly responses one at a time, so that any number of requests takes at most one core.
+/// Computes expensive responses one at a time, so that any number of requests uses at most one CPU core.
 ///
-/// The work gets a platform thread: Java does not preempt virtual ones, and heartbeats need their few carriers.
+/// The computation runs on a platform thread: Java does not preempt virtual threads, and heartbeats need the few
+/// carrier threads.
 public final class CostlyRequestLimiter {
     private final Semaphore executionPermit = new Semaphore(1, true);
-    /// Users queue here first, so that an administrator waits for only one of them.
+    /// The permit that non-admin users must acquire first, so that an administrator waits behind at most one such
+    /// user.
     private final Semaphore nonAdminPermit = new Semaphore(1, true);
     private final Duration queueTimeout;
 
+    /// Creates a limiter that rejects a request after `queueTimeout` in a queue.
     public CostlyRequestLimiter(Duration queueTimeout) {
         this.queueTimeout = queueTimeout;
     }
 
-    /// @param isLimited whether the caller is no administrator
-    /// @throws HttpRefusal 503 if the work's turn does not come in time
+    /// Waits until no other expensive computation runs, and then runs `work` on a platform thread.
+    ///
+    /// @param isLimited whether the caller is a non-admin user
+    /// @throws HttpRefusal 503 if the queue timeout expires
     public <T> T run(boolean isLimited, Supplier<T> work) throws IOException {
         Semaphore queue = isLimited ? nonAdminPermit : executionPermit;
         try {

@@ -30,22 +30,26 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 
-/// The one place where a request of the Engine API is let in or refused, and where its audit line is written.
+/// Authenticates and authorizes each request of the Engine API, and writes the request's audit line. No other
+/// place admits requests.
 public final class Gate {
     private static final int OPEN_REQUESTS_PER_USER_MAX = 100;
+    /// Limits the length of the path and query of a non-admin user's request.
     private static final int TARGET_CHARACTERS_MAX = 32 << 10;
 
-    /// Without word from a leader for so long, a user's open requests end: the user may have been removed.
+    /// The time without confirmation from a leader after which users' open requests are disconnected, because a
+    /// user may have been removed.
     private static final Duration LEASE = Duration.ofSeconds(5);
 
-    /// The swarm's state on this node.
+    /// Supplies the cluster state against which this node checks users' keys and rights.
     public interface State {
-        /// May be old; empty unless this node is a manager.
+        /// Returns this node's copy of the cluster state, which may be stale; empty unless this node is a
+        /// manager.
         Optional<View> localView();
 
-        /// The state with every change that was answered before the call.
+        /// Returns a cluster state that includes every change that was acknowledged before the call.
         ///
-        /// @throws IOException if no leader confirms that
+        /// @throws IOException if no leader confirms that the state is current
         View view() throws IOException;
     }
 
@@ -54,36 +58,43 @@ public final class Gate {
     private final Map<Id<User>, Integer> openRequestCounts = new ConcurrentHashMap<>();
     private final Set<Caller> activeCallers = ConcurrentHashMap.newKeySet();
 
-    /// An unknown key may be newer than this manager's copy, but strangers must not keep the leader busy.
+    /// Limits concurrent queries to the leader about unknown keys. Such a key may be newer than this manager's
+    /// state, but untrusted clients must not keep the leader busy.
     private final Semaphore unknownKeyPermits = new Semaphore(2);
     private final Semaphore leaseRenewalPermit = new Semaphore(1);
     private volatile Stopwatch sinceLeaderConfirmation = Stopwatch.start();
 
+    /// Creates a gate that checks users against `state` and records requests in `audit`.
     public Gate(State state, AuditLog audit) {
         this.state = state;
         this.audit = audit;
     }
 
-    /// For the daemon's own sockets. Only a manager records their requests.
+    /// Serves a request from the daemon's own sockets, whose clients are administrators. Only a manager records
+    /// such requests in the audit log.
     public void admitAdministrator(String route, Call call, Endpoint endpoint) throws IOException {
         var caller = new Caller(route, call, false);
         Optional<View> view = caller.isAudited() || caller.readsJoinTokens() ? state.localView() : Optional.empty();
         caller.isAuditDone = view.isEmpty();
         if (view.isPresent()) {
-            // Both must be read before they are gone.
+            // Resolve the caller and the object now, because both may be gone after the request.
             String _ = caller.name();
             var _ = resolveObject(caller, view.get());
         }
         respondWithAudit(caller, endpoint);
     }
 
-    /// For requests that a manager has let in, and passed on to this node.
+    /// Serves and audits a request that a manager has already authorized and forwarded to this node.
     public void admitRelayed(String route, Call call, Endpoint endpoint) throws IOException {
         var caller = new Caller(route, call, true);
         respondWithAudit(caller, _ -> caller.respond(endpoint, call));
     }
 
-    /// For the port of users. No body is read before the key is known.
+    /// Authenticates, authorizes, serves and audits a request from the TLS port for users. No body is read before
+    /// the key is recognized.
+    ///
+    /// @throws HttpRefusal 401 for an invalid key, 403 or 404 for missing rights, 429 for too many requests, 503
+    ///     if no leader confirms the user
     public void admitUser(String route, Call call, Endpoint endpoint) throws IOException {
         var caller = new Caller(route, call, false);
         caller.setIdentity(Optional.empty(), Optional.empty());
@@ -114,6 +125,10 @@ public final class Gate {
         return caller.operation().map(Operation::right).orElse(Access.Right.ADMIN);
     }
 
+    /// Finds the caller's user in the local state, and retries with the leader's confirmation if the key may be
+    /// new.
+    ///
+    /// @throws HttpRefusal 401 if the key is missing or invalid
     private User authenticate(Caller caller) throws IOException {
         try {
             return identify(caller, state.localView());
@@ -131,6 +146,9 @@ public final class Gate {
         }
     }
 
+    /// Looks up the client certificate's key in `view`, and records the user in `caller`.
+    ///
+    /// @throws HttpRefusal 401 if the key is missing, unknown or no longer valid
     private static User identify(Caller caller, Optional<View> view) throws HttpRefusal {
         String key = caller.call
                 .exchange()
@@ -150,6 +168,7 @@ public final class Gate {
         return caller.user().orElseThrow();
     }
 
+    /// Returns the current cluster state as confirmed by the leader, and renews the lease of the open requests.
     private View confirmWithLeader() throws IOException {
         try {
             View view = state.view();
@@ -160,6 +179,8 @@ public final class Gate {
         }
     }
 
+    /// Looks up the object that the request's path names, and records the object's name and stack for the audit
+    /// line.
     private static Optional<Stored<?>> resolveObject(Caller caller, View view) {
         if (caller.objectName().isEmpty()) {
             return Optional.empty();
@@ -171,7 +192,10 @@ public final class Gate {
         return found;
     }
 
-    /// @return the call with its object's id, because a name may mean another object a moment later
+    /// Checks a non-admin user's request against the user's rights and limits.
+    ///
+    /// @return the call with the object's id in place of a name, because a name may refer to another object a
+    ///     moment later
     private Call authorize(Caller caller) throws HttpRefusal {
         Call call = caller.call;
         String nameOrId = caller.objectName();
@@ -204,7 +228,7 @@ public final class Gate {
         return new Call(call.exchange(), call.version(), operation.path(id), Map.of("id", id));
     }
 
-    /// Refuses a user's filters whose regular expressions could backtrack for long.
+    /// Rejects a non-admin user's filters if the regular expressions could cause catastrophic backtracking.
     private static void requireSimplePatterns(Call call) throws HttpRefusal {
         if (!Filters.of(call.query()).hasOnlySimplePatterns()) {
             throw new HttpRefusal(
@@ -221,6 +245,8 @@ public final class Gate {
         }
     }
 
+    /// Rejects the request with 403 if the user lacks the right for the operation, or with 404 if the user may not
+    /// see the target.
     private static void requireRight(Caller caller, String nameOrId, Optional<Stored<?>> object) throws HttpRefusal {
         User user = caller.user().orElseThrow();
         Visibility visibility = caller.visibility().orElseThrow();
@@ -234,7 +260,8 @@ public final class Gate {
                                     : ""));
         }
         Operation.Subject subject = caller.operation().orElseThrow().subject();
-        // A removed task is not in the state, so its endpoint judges by the stack of its kept log.
+        // A removed task is not in the cluster state, so the endpoint authorizes by the stack of the task's
+        // retained log.
         boolean mayBeKept = subject == Operation.Subject.TASK && object.isEmpty() && nameOrId.matches("[a-z0-9]{25}");
         if (subject != Operation.Subject.NONE
                 && !mayBeKept
@@ -266,7 +293,8 @@ public final class Gate {
         }
     }
 
-    /// The line is written before the client has its status.
+    /// Runs the endpoint with `caller` bound as the current caller, and writes the audit line before the client
+    /// receives the status.
     private void respondWithAudit(Caller caller, Endpoint endpoint) throws IOException {
         caller.call.exchange().setResponseListener(status -> writeAuditLine(caller, status));
         try {
@@ -282,6 +310,8 @@ public final class Gate {
         }
     }
 
+    /// Writes the request's audit line at most once, if the request is audited, is denied or reads the join
+    /// tokens.
     private void writeAuditLine(Caller caller, int status) {
         if (!caller.isAuditDone && caller.readsJoinTokens() && status == 200) {
             audit.addRead(
@@ -297,7 +327,8 @@ public final class Gate {
         caller.isAuditDone = true;
     }
 
-    /// Ends the open requests of users who have changed, or whose key has expired. Does not block.
+    /// Disconnects the open requests of users who have been changed or whose key has expired, and of all users
+    /// when the lease has expired. Renews the lease in the background; does not block.
     void revalidateOpenRequests() {
         Optional<View> view = state.localView();
         for (Caller caller : activeCallers) {
@@ -307,7 +338,7 @@ public final class Gate {
                                     <= admitted.meta().version().index()
                             && now.refusal(Instant.now()).isEmpty())
                     .isPresent();
-            // Administrators who change themselves need the answer.
+            // An administrator who changes their own user must still receive the response.
             boolean isOwnChange =
                     admitted.rights().admin() && caller.action().startsWith("user.") && caller.hasSubmitted();
             if ((!isValid && !isOwnChange) || sinceLeaderConfirmation.hasReached(LEASE)) {

@@ -5,14 +5,15 @@ import java.util.Iterator;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
-/// Lets the users who are no administrators parse requests and build responses on one CPU at a time.
+/// Restricts all non-admin users together to one CPU for parsing requests and building responses.
 ///
-/// Java does not preempt virtual threads, so a few busy users would otherwise hold all carriers, and an
-/// administrator's request would wait behind them at each of its steps.
+/// Java does not preempt virtual threads, so a few busy users would otherwise occupy all carrier threads, and an
+/// administrator's request would be delayed at every step.
 public final class UserCpuLimiter {
     private final ReentrantLock lock = new ReentrantLock(true);
 
-    /// Runs some work for the present caller. The work must not wait for anything.
+    /// Runs `work` under the lock that all non-admin users share, or directly for an administrator. The work must
+    /// not block.
     public <T> T run(Supplier<T> work) {
         if (!Caller.isLimited()) {
             return work.get();
@@ -22,7 +23,7 @@ public final class UserCpuLimiter {
         }
     }
 
-    /// Returns an iterator that computes each element of a list through [#run].
+    /// Wraps a lazy iterator, so that each element is computed under the CPU limit of [#run].
     public <T> Iterator<T> iterate(Iterator<T> elements) {
         return new Iterator<>() {
             @Override

@@ -23,18 +23,24 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Listens for users while this node is a manager of a swarm that has had any. Thread-safe.
+/// Keeps the TLS port for users open while this node is a manager of a swarm that has ever had a user.
+/// Thread-safe.
 public final class UserPort implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(UserPort.class.getName());
 
-    /// The certificate is made anew each day.
+    /// The lifetime of the port's server certificate, which is reissued each day.
     private static final Duration CERTIFICATE_VALIDITY = Duration.ofDays(90);
 
-    /// @param addresses this manager's own names and addresses
-    /// @param firewall gets the port while it is open
+    /// The facilities of the daemon that the port for users depends on.
+    ///
+    /// @param servers a factory for the HTTP server
+    /// @param addresses this manager's own host names and IP addresses, for the certificate
+    /// @param firewall a callback that receives the port number when the port opens, and empty when the port
+    ///     closes
     public record Host(
             Supplier<HttpServer> servers, Supplier<List<String>> addresses, Consumer<Optional<Integer>> firewall) {}
 
+    /// The inputs of the port's server certificate, which is reissued when any input changes.
     private record CertificateInputs(UserAuthority ca, List<String> addresses, Instant day) {}
 
     private final Gate gate;
@@ -47,6 +53,7 @@ public final class UserPort implements AutoCloseable {
     private boolean isClosed;
     private volatile Optional<String> problem = Optional.empty();
 
+    /// Starts the background thread that opens and closes the port for users according to the cluster state.
     public UserPort(Gate gate, Gate.State state, Host host) {
         this.gate = gate;
         this.state = state;
@@ -54,16 +61,20 @@ public final class UserPort implements AutoCloseable {
         thread = LastingThreads.virtual("users").start(this::run);
     }
 
-    /// The swarm's state has changed. Does not block.
+    /// Wakes the background thread after a change of the cluster state, to reconcile the port and revalidate open
+    /// requests. Does not block.
     public void onStateChanged() {
         stateChangeSignal.release();
     }
 
+    /// Reconciles the port and revalidates open requests after each state change, and every second while the port
+    /// should be open.
     private void run() {
         boolean isHinted = false;
         try {
             while (true) {
-                // A manager that is starting has its state before this node counts as one.
+                // Check again a second after a signal: a starting manager loads the state before this node counts
+                // as a manager.
                 isHinted = stateChangeSignal.tryAcquire(reconcile() || isHinted ? 1 : Long.MAX_VALUE, TimeUnit.SECONDS);
                 stateChangeSignal.drainPermits();
                 gate.revalidateOpenRequests();
@@ -73,9 +84,9 @@ public final class UserPort implements AutoCloseable {
         }
     }
 
-    /// Opens or closes the port, and renews its certificate.
+    /// Opens or closes the port to match the cluster state, and renews the server certificate.
     ///
-    /// @return whether it should be open
+    /// @return whether the port should be open
     public synchronized boolean reconcile() {
         Optional<View> view = isClosed ? Optional.empty() : state.localView();
         Optional<CertificateInputs> desired = view.flatMap(View::userCa)
@@ -95,6 +106,7 @@ public final class UserPort implements AutoCloseable {
         return desired.isPresent();
     }
 
+    /// Issues a server certificate, and opens the port or replaces the certificate of the open port.
     private void serve(CertificateInputs desired) throws IOException {
         var ca = new TlsContexts.CertifiedKey(
                 Pem.certificates(desired.ca().certificate()),
@@ -129,7 +141,7 @@ public final class UserPort implements AutoCloseable {
         server = Optional.empty();
     }
 
-    /// Why it is not open although it should be.
+    /// Returns the reason why the port for users could not be opened; empty if the port is open or not needed.
     public Optional<String> problem() {
         return problem;
     }

@@ -10,28 +10,29 @@ import java.util.stream.Collectors;
 ///
 /// Source: prometheus.io, "Exposition formats".
 public final class Exposition {
-    /// The media type of [#text].
+    /// The media type of the Prometheus text format that [#text] returns.
     public static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
     private final StringBuilder text = new StringBuilder();
 
-    /// Begins a metric; add its samples to the returned [Family].
+    /// Writes a metric's `HELP` and `TYPE` lines, and returns the [Family] to which the samples are added.
     public Family family(Metric metric) {
         text.append("# HELP %s %s\n".formatted(metric.prometheusName(), metric.help()));
         text.append("# TYPE %s %s\n".formatted(metric.prometheusName(), metric.type()));
         return new Family(metric);
     }
 
-    /// Adds a metric without labels.
+    /// Writes a metric that has a single floating-point sample without labels.
     public void value(Metric metric, double value) {
         family(metric).sample(Map.of(), value);
     }
 
+    /// Writes a metric that has a single integer sample without labels.
     public void value(Metric metric, long value) {
         family(metric).sample(Map.of(), value);
     }
 
-    /// The samples of one metric.
+    /// Writes the samples of one metric, and validates the label names of each sample.
     public final class Family {
         private final Metric metric;
 
@@ -39,16 +40,22 @@ public final class Exposition {
             this.metric = metric;
         }
 
-        /// @param labels values by name
+        /// Writes one integer sample of the metric.
+        ///
+        /// @param labels the label values by name; the names must match the metric's declaration
         public Family sample(Map<String, String> labels, long value) {
             appendSample(metric.prometheusName(), requireDeclaredLabels(labels), Long.toString(value));
             return this;
         }
 
+        /// Writes one floating-point sample of the metric.
+        ///
+        /// @param labels the label values by name; the names must match the metric's declaration
         public void sample(Map<String, String> labels, double value) {
             appendSample(metric.prometheusName(), requireDeclaredLabels(labels), formatValue(value));
         }
 
+        /// Writes a histogram of durations in seconds as `_bucket`, `_sum` and `_count` samples.
         public Family histogram(Map<String, String> labels, Histogram times) {
             long count = 0;
             Map<String, String> bounded = new TreeMap<>(requireDeclaredLabels(labels));
@@ -93,6 +100,7 @@ public final class Exposition {
         return value == Math.rint(value) ? Long.toString((long) value) : Double.toString(value);
     }
 
+    /// Returns all metrics written so far, in Prometheus' text format.
     public String text() {
         return text.toString();
     }

@@ -3,7 +3,8 @@ package io.panal.http.metrics;
 import java.util.List;
 import java.util.Locale;
 
-/// Every metric of a daemon. The manual's page `docs/reference/metrics.md` is made from this list.
+/// Lists every Prometheus metric of the daemon. The manual's page `docs/reference/metrics.md` is generated from
+/// this list.
 ///
 /// Source of the names that begin with `engine_` and `swarm_`: observed with dockerd 28.5.
 public enum Metric {
@@ -98,6 +99,7 @@ public enum Metric {
     SWARM_NODE_MANAGER(Type.GAUGE, "", "1 on managers"),
     SWARM_RAFT_TRANSACTION_LATENCY_SECONDS(Type.HISTOGRAM, "", "On the leader: how long it took to commit changes");
 
+    /// The Prometheus metric types that the daemon uses.
     private enum Type {
         GAUGE,
         COUNTER,
@@ -114,21 +116,22 @@ public enum Metric {
         this.help = help;
     }
 
-    /// The name that Prometheus sees.
+    /// Returns the metric's name in Prometheus, such as `process_open_fds`.
     public String prometheusName() {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /// `gauge`, `counter` or `histogram`.
+    /// Returns the Prometheus type of the metric: `gauge`, `counter` or `histogram`.
     public String type() {
         return type.name().toLowerCase(Locale.ROOT);
     }
 
-    /// The names of the labels that each sample has.
+    /// Returns the names of the labels that each sample of the metric must have.
     public List<String> labels() {
         return labels.isEmpty() ? List.of() : List.of(labels.split(" ", -1));
     }
 
+    /// Returns the description for the metric's `HELP` line.
     public String help() {
         return help;
     }

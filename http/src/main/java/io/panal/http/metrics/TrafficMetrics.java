@@ -7,10 +7,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
-/// The requests of routes. Only the leader has them, so a sum over all nodes counts each request once.
+/// Exports the request counters of the proxy's routes as Prometheus metrics.
+///
+/// Only the leader has the counters, so a sum over all nodes counts each request once.
 public final class TrafficMetrics {
     private TrafficMetrics() {}
 
+    /// Writes each route's total requests, 5xx errors, timeouts and waiting time.
     public static void write(Exposition out, Observation observation) {
         List<TrafficStatus> routes = TrafficStatus.all("", observation);
         write(out.family(Metric.PANAL_ROUTE_REQUESTS_TOTAL), routes, counts -> (double) counts.requests());

@@ -1,6 +1,6 @@
-/// Lists the daemon's metrics, and writes them in Prometheus' text format. Start at [Metric].
+/// Lists the daemon's metrics, and writes samples in Prometheus' text format. Start reading at [Metric].
 ///
-/// **Invariant:** measures nothing; each sample has the labels that its metric declares.
+/// **Invariant:** the package measures nothing; each sample has exactly the labels that the metric declares.
 @NullMarked
 package io.panal.http.metrics;
 

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Verifies that [CostlyRequestLimiter] runs only a single expensive operation at a time.
 class CostlyRequestLimiterTest {
     private final CostlyRequestLimiter costly = new CostlyRequestLimiter(Duration.ZERO);
 

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+/// Verifies that metrics are written in the Prometheus text format, and only with the declared labels.
 class ExpositionTest {
     @Test
     void metricsHavePrometheusFormat() {

@@ -12,20 +12,20 @@ import java.nio.charset.CoderResult;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 
-/// File names as text, without losing a byte. For the kernel and for archives a name is a sequence of bytes,
-/// usually UTF-8.
+/// Converts file names between bytes and strings without loss. For the kernel and for archives a name is a
+/// sequence of bytes, usually UTF-8.
 ///
-/// A byte that is not UTF-8 becomes the lone surrogate U+DC00 plus its value, as in Python's `surrogateescape` (PEP
-/// 383), which never occurs in valid UTF-8. Java's own conversion would replace such bytes and so name another
-/// file.
+/// A byte that is not UTF-8 becomes the lone surrogate U+DC00 plus the byte's value, as in Python's
+/// `surrogateescape` (PEP 383). Lone surrogates never occur in valid UTF-8. Java's own conversion would replace
+/// such bytes, and so name another file.
 public final class FileNames {
     private static final int SURROGATE_ESCAPE_OFFSET = 0xdc00;
-    /// Java's conversion puts this in the place of unreadable bytes.
+    /// The character that Java's decoder substitutes for bytes that are not valid UTF-8.
     private static final char REPLACEMENT_CHARACTER = '\ufffd';
 
     private FileNames() {}
 
-    /// The text for these bytes.
+    /// Decodes a file name as UTF-8, and escapes invalid bytes as lone surrogates.
     public static String text(byte[] bytes) {
         String plain = new String(bytes, UTF_8);
         return plain.indexOf(REPLACEMENT_CHARACTER) < 0 ? plain : decodeWithEscapes(bytes);
@@ -45,7 +45,7 @@ public final class FileNames {
         return out.flip().toString();
     }
 
-    /// The bytes for a text.
+    /// Encodes a file name as UTF-8, and restores the bytes that were escaped as lone surrogates.
     public static byte[] bytes(String text) {
         if (!hasEscapes(text)) {
             return text.getBytes(UTF_8);
@@ -72,6 +72,7 @@ public final class FileNames {
         return false;
     }
 
+    /// Returns whether the character at index `at` is a lone surrogate that stands for a non-UTF-8 byte.
     private static boolean isEscape(String text, int at) {
         char character = text.charAt(at);
         return character >= SURROGATE_ESCAPE_OFFSET + 0x80
@@ -79,7 +80,8 @@ public final class FileNames {
                 && (at == 0 || !Character.isHighSurrogate(text.charAt(at - 1)));
     }
 
-    /// The path of this name. The JDK creates a path from bytes only through `file:` URIs.
+    /// Converts a file name, which may contain escaped bytes, to a path. The JDK creates a path from raw bytes
+    /// only through `file:` URIs.
     ///
     /// @throws IOException if no file can have this name, as with a zero byte or half of a surrogate pair
     public static Path path(String text) throws IOException {
@@ -102,7 +104,8 @@ public final class FileNames {
         return text.startsWith("/") ? path : Path.of("/").relativize(path);
     }
 
-    /// Normalises a path: removes outer slashes and dots, and parts that lead above the root. The root is empty.
+    /// Normalizes a path: removes outer and repeated slashes, resolves `.` and `..`, and drops segments that lead
+    /// above the root. The root becomes the empty string.
     public static String clean(String name) {
         boolean isClean = !name.startsWith("/")
                 && !name.startsWith(".")
@@ -123,7 +126,7 @@ public final class FileNames {
         return String.join("/", parts);
     }
 
-    /// The name of this path.
+    /// Converts a path to a string, and escapes bytes that are not UTF-8 as lone surrogates.
     public static String text(Path path) {
         String plain = path.toString();
         if (plain.indexOf(REPLACEMENT_CHARACTER) < 0) {
@@ -144,7 +147,8 @@ public final class FileNames {
         return text(bytes.toByteArray());
     }
 
-    /// The name for output and JSON, which cannot contain such bytes: as in dockerd, U+FFFD replaces them.
+    /// Returns a file name for output and JSON, which cannot contain invalid UTF-8. As in dockerd, U+FFFD replaces
+    /// the invalid bytes.
     public static String toDisplayName(String text) {
         return new String(bytes(text), UTF_8);
     }

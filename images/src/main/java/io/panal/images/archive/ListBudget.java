@@ -3,16 +3,17 @@ package io.panal.images.archive;
 import io.panal.kernel.memory.MemoryAccount;
 import java.io.IOException;
 
-/// Charges a list of untrusted files to the [MemoryAccount], so that the request fails and not the daemon.
+/// Charges the memory for a list of untrusted files to the [MemoryAccount], so that an oversized list fails the
+/// request instead of crashing the daemon.
 public final class ListBudget implements AutoCloseable {
-    /// The objects around the texts of one file.
+    /// The estimated heap overhead of one listed file, besides the characters of the strings.
     private static final int ENTRY_OVERHEAD_BYTES = 200;
 
     private final MemoryAccount.Claim memory = MemoryAccount.claim("the list of files");
 
-    /// Counts one file.
+    /// Charges the memory account for one listed file.
     ///
-    /// @param texts all that the list keeps of it; name a text again for each copy
+    /// @param texts all strings that the list retains for the file; repeat a string for each copy
     /// @throws IOException if the list has become too large
     public void spend(String... texts) throws IOException {
         long bytes = ENTRY_OVERHEAD_BYTES;
@@ -23,14 +24,14 @@ public final class ListBudget implements AutoCloseable {
         spendBytes(bytes);
     }
 
-    /// Counts what the list keeps besides texts.
+    /// Charges the memory account for data that the list retains besides strings.
     ///
     /// @throws IOException if the list has become too large
     public void spendBytes(long bytes) throws IOException {
         memory.take(bytes);
     }
 
-    /// Returns the memory. The budget can then count a new list.
+    /// Releases the charged memory. The budget can then be reused for a new list.
     @Override
     public void close() {
         memory.close();

@@ -2,15 +2,15 @@ package io.panal.images.archive;
 
 import java.time.Instant;
 
-/// An archive's header for one file.
+/// The header of one file in a tar archive.
 ///
-/// @param name      as in the archive, encoded by [FileNames]; a directory's name may end with a slash
-/// @param mode      the lower twelve bits
-/// @param sizeBytes size of the following content; zero except for files
-/// @param link      the target of a link; otherwise empty
-/// @param device    major and minor number of a device
-/// @param capabilities the capabilities of a program file, the bytes of `security.capability` as [FileNames]
-///     encodes them; usually empty
+/// @param name the path as in the archive, encoded by [FileNames]; a directory's name may end with a slash
+/// @param mode the lower twelve bits of the file mode
+/// @param sizeBytes the size of the content that follows; zero except for regular files
+/// @param link the target of a link; otherwise empty
+/// @param device the major and minor number of a device file
+/// @param capabilities the Linux capabilities of an executable: the bytes of `security.capability`, encoded by
+///     [FileNames]; usually empty
 public record TarEntry(
         String name,
         Kind kind,
@@ -21,7 +21,7 @@ public record TarEntry(
         String link,
         Device device,
         String capabilities) {
-    /// A file without capabilities.
+    /// Creates a tar entry without Linux file capabilities.
     public TarEntry(
             String name,
             Kind kind,
@@ -34,7 +34,7 @@ public record TarEntry(
         this(name, kind, mode, owner, modified, sizeBytes, link, device, "");
     }
 
-    /// The type of file.
+    /// The file type of a tar entry, with the type flag that the header stores.
     public enum Kind {
         FILE('0'),
         HARD_LINK('1'),
@@ -51,53 +51,61 @@ public record TarEntry(
         }
     }
 
-    /// A user and a group, by number.
+    /// The UID and GID that own a file.
     public record Owner(long user, long group) {
         public static final Owner ROOT = new Owner(0, 0);
     }
 
+    /// The major and minor number of a character or block device.
     public record Device(int major, int minor) {
         public static final Device NONE = new Device(0, 0);
     }
 
+    /// Creates the tar entry for a directory.
     public static TarEntry directory(String name, int mode, Owner owner, Instant modified) {
         return new TarEntry(name, Kind.DIRECTORY, mode, owner, modified, 0, "", Device.NONE);
     }
 
+    /// Creates the tar entry for a regular file with `sizeBytes` of content.
     public static TarEntry file(String name, int mode, Owner owner, Instant modified, long sizeBytes) {
         return new TarEntry(name, Kind.FILE, mode, owner, modified, sizeBytes, "", Device.NONE);
     }
 
+    /// Creates the tar entry for a symlink to the path `to`, with mode 0777.
     public static TarEntry symbolicLink(String name, Owner owner, Instant modified, String to) {
         return new TarEntry(name, Kind.SYMBOLIC_LINK, 0777, owner, modified, 0, to, Device.NONE);
     }
 
-    /// The same file with another name.
+    /// Returns a copy of this entry with another path in the archive.
     public TarEntry withName(String other) {
         return new TarEntry(other, kind, mode, owner, modified, sizeBytes, link, device, capabilities);
     }
 
-    /// The same file with another owner.
+    /// Returns a copy of this entry with another UID and GID.
     public TarEntry withOwner(Owner other) {
         return new TarEntry(name, kind, mode, other, modified, sizeBytes, link, device, capabilities);
     }
 
-    /// The same link with another target.
+    /// Returns a copy of this link entry that points to `other`.
     public TarEntry withLinkTarget(String other) {
         return new TarEntry(name, kind, mode, owner, modified, sizeBytes, other, device, capabilities);
     }
 
-    /// The same name as a hard link to an earlier entry.
+    /// Returns a copy of this entry as a hard link without content.
+    ///
+    /// @param earlier the name of the earlier entry to link to
     public TarEntry hardLinkTo(String earlier) {
         return new TarEntry(name, Kind.HARD_LINK, mode, owner, modified, 0, earlier, device, capabilities);
     }
 
-    /// The same file with other permissions.
+    /// Returns a copy of this entry with other permission bits.
     public TarEntry withMode(int other) {
         return new TarEntry(name, kind, other, owner, modified, sizeBytes, link, device, capabilities);
     }
 
-    /// The same program file with capabilities.
+    /// Returns a copy of this entry with Linux file capabilities.
+    ///
+    /// @param other the bytes of `security.capability`, encoded by [FileNames]
     public TarEntry withCapabilities(String other) {
         return new TarEntry(name, kind, mode, owner, modified, sizeBytes, link, device, other);
     }

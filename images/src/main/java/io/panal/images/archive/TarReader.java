@@ -16,20 +16,21 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Reads an archive from its beginning to its end.
+/// Reads a tar archive sequentially from a stream.
 ///
 /// Source: POSIX `pax`, "ustar interchange format" and "pax header block"; GNU tar's long names and large numbers.
 public final class TarReader {
     static final int BLOCK_BYTES = 512;
-    /// What the names of extended attributes begin with, in archives of GNU tar, Docker and others.
+    /// The prefix of the pax header keys that hold extended attributes, in archives of GNU tar, Docker and others.
     static final String XATTR_KEY_PREFIX = "SCHILY.xattr.";
     static final String CAPABILITIES_KEY = XATTR_KEY_PREFIX + "security.capability";
 
-    /// For all extended headers and long names before one file together.
+    /// Limits the total size of the pax headers and GNU long names that precede one file.
     private static final int EXTENDED_HEADERS_BYTES_MAX = 1 << 20;
 
-    /// The last second whose nanoseconds fit into a long, in 2262. Later times become 1970, and so do GNU tar's
-    /// negative ones, which [#parseNumberField] reads as huge.
+    /// The latest modification time whose nanoseconds fit into a long, in the year 2262.
+    ///
+    /// Later times become 1970, as do GNU tar's negative times, which [#parseNumberField] parses as huge numbers.
     private static final long MTIME_SECONDS_MAX = Long.MAX_VALUE / 1_000_000_000;
 
     private static final Set<String> SUPPORTED_PAX_KEYS =
@@ -41,11 +42,15 @@ public final class TarReader {
     private long position;
     private long headersBytes;
 
+    /// Creates a reader for the uncompressed tar archive in `in`.
     public TarReader(InputStream in) {
         this.in = in;
     }
 
-    /// The next file. Skips the rest of the previous file's content.
+    /// Skips the rest of the previous file's content, and returns the header of the next file; empty at the end of
+    /// the archive.
+    ///
+    /// @throws IOException if a header is invalid or the archive is truncated
     public Optional<TarEntry> next() throws IOException {
         Map<String, String> extended = new HashMap<>();
         headersBytes = 0;
@@ -74,7 +79,7 @@ public final class TarReader {
         }
     }
 
-    /// The content of the file that [#next] returned last.
+    /// Returns a stream over the content of the file that [#next] returned last.
     public InputStream content() {
         return new BlockInput() {
 
@@ -104,13 +109,15 @@ public final class TarReader {
         };
     }
 
-    /// The position of the next byte in the stream; after [#next], the start of the file's content.
+    /// Returns the offset of the next unread byte in the archive; after [#next], the start of the file's content.
     public long position() {
         return position;
     }
 
-    /// Reads up to the next header. An archive may end directly after its last file's content, without filling the
-    /// last block: the docker client sends such archives if the Dockerfile is outside the context.
+    /// Skips the unread content and the padding of the current entry.
+    ///
+    /// An archive may end directly after the last file's content, without padding: the docker client sends such
+    /// archives if the Dockerfile is outside the build context.
     private void skipToNextHeader() throws IOException {
         try {
             in.skipNBytes(remainingContentBytes);
@@ -161,7 +168,7 @@ public final class TarReader {
         return decodeNulTerminated(Arrays.copyOfRange(block, start, start + length));
     }
 
-    /// Octal digits or, if the first bit is set, a binary number.
+    /// Parses a numeric header field: octal digits or, if the highest bit is set, a binary number.
     private static long parseNumberField(byte[] block, int start, int length) throws IOException {
         if ((block[start] & 0x80) != 0) {
             return ByteBuffer.wrap(block, start + length - 8, 8).getLong() & Long.MAX_VALUE;
@@ -188,7 +195,7 @@ public final class TarReader {
         return letter == 0 || Character.isWhitespace(letter);
     }
 
-    /// `LENGTH KEY=VALUE\n`, one after the other.
+    /// Parses the records of a pax header, each of the form `LENGTH KEY=VALUE\n`, and keeps the supported keys.
     private static Map<String, String> parsePaxRecords(byte[] bytes) throws IOException {
         Map<String, String> records = new HashMap<>();
         int at = 0;
@@ -215,6 +222,7 @@ public final class TarReader {
         return records;
     }
 
+    /// Parses a ustar header block, and applies the overriding values of the preceding extended headers.
     private TarEntry parseEntry(byte[] block, Map<String, String> extended) throws IOException {
         String prefix = parseStringField(block, 257, 6).equals("ustar") ? parseStringField(block, 345, 155) : "";
         String name = parseStringField(block, 0, 100);

@@ -9,33 +9,36 @@ import java.io.OutputStream;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// Writes an archive in the POSIX format, with extended headers for values that do not fit.
+/// Writes a tar archive in the POSIX format, with pax headers for values that do not fit into a ustar header.
 ///
-/// Times are rounded to seconds, so that the same files give the same bytes. There is no need to close it: readers
-/// notice that an archive was not [finished][#finish].
+/// Times are truncated to seconds, so that the same files give the same bytes. The writer need not be closed:
+/// readers notice an archive that was not ended with [#finish].
 public final class TarWriter {
     static final int COPY_BUFFER_BYTES = 1 << 18;
 
     private final OutputStream out;
 
+    /// Creates a writer that sends an uncompressed tar archive to `out`.
     public TarWriter(OutputStream out) {
         this.out = out;
     }
 
-    /// A file without content.
+    /// Writes an entry without content, such as a directory or a link.
     public void add(TarEntry entry) throws IOException {
         add(entry, InputStream.nullInputStream());
     }
 
-    /// @param content a stream at least as long as the entry says; the rest is not read
-    /// @throws IOException also if the content is shorter
+    /// Writes an entry's header, content and padding.
+    ///
+    /// @param content a stream with at least as many bytes as the entry declares; the rest is not read
+    /// @throws IOException if writing fails, or the content is too short
     public void add(TarEntry entry, InputStream content) throws IOException {
         writeHeader(entry);
         copy(content, entry);
         padToBlock(entry.sizeBytes());
     }
 
-    /// Writes only the header. The caller writes the content and fills its last block.
+    /// Writes only the header of an entry. The caller must write the content and pad the last block.
     public void writeHeader(TarEntry entry) throws IOException {
         String name = entryName(entry);
         Map<String, String> extended = new LinkedHashMap<>();
@@ -56,11 +59,13 @@ public final class TarWriter {
         out.write(encodeHeaderBlock(name, entry.kind().flag, entry, entry.sizeBytes()));
     }
 
+    /// Returns the entry's name, with a trailing slash for a directory.
     private static String entryName(TarEntry entry) {
         boolean directory = entry.kind() == TarEntry.Kind.DIRECTORY;
         return directory && !entry.name().endsWith("/") ? entry.name() + "/" : entry.name();
     }
 
+    /// Adds a string to the pax header if the string is not ASCII or is too long for the ustar field.
     private static void addPaxRecordIfNeeded(Map<String, String> extended, String key, String value, int fieldBytes) {
         byte[] bytes = FileNames.bytes(value);
         boolean isAscii = value.chars().allMatch(character -> character < 0x80);
@@ -69,6 +74,7 @@ public final class TarWriter {
         }
     }
 
+    /// Adds a number to the pax header if the number needs more octal digits than the ustar field has.
     private static void addPaxRecordIfNeeded(Map<String, String> extended, String key, long value, int digits) {
         if (Long.toOctalString(value).length() > digits) {
             extended.put(key, String.valueOf(value));
@@ -117,7 +123,8 @@ public final class TarWriter {
         System.arraycopy(bytes, 0, block, start, Math.min(length, bytes.length));
     }
 
-    /// Values that do not fit go to the extended header.
+    /// Stores a number in a header field as octal digits. Stores zero if the value does not fit, in which case the
+    /// pax header holds the value.
     private static void putNumberField(byte[] block, int start, int length, long value) {
         String digits = Long.toOctalString(value);
         boolean fits = digits.length() < length;
@@ -141,7 +148,7 @@ public final class TarWriter {
         out.write(new byte[(int) ((TarReader.BLOCK_BYTES - size % TarReader.BLOCK_BYTES) % TarReader.BLOCK_BYTES)]);
     }
 
-    /// Ends the archive; the underlying stream stays open.
+    /// Writes the end-of-archive marker and flushes. The underlying stream stays open.
     public void finish() throws IOException {
         out.write(new byte[2 * TarReader.BLOCK_BYTES]);
         out.flush();

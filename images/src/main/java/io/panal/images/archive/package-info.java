@@ -1,7 +1,7 @@
-/// Tar archives as streams, for layers of images and for files copied to and from containers.
+/// Reads and writes tar archives as streams, for image layers and for files copied to and from containers.
 ///
-/// **Invariant:** this package does not use the file system, and does not check an archive's names: callers must
-/// not trust them.
+/// **Invariant:** this package does not use the file system, and does not validate the names in an archive:
+/// callers must treat the names as untrusted.
 @NullMarked
 package io.panal.images.archive;
 

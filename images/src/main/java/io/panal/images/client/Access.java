@@ -2,12 +2,13 @@ package io.panal.images.client;
 
 import java.util.Locale;
 
-/// The access that a login requests.
+/// The kind of access to a repository that a client requests when authenticating to a registry.
 public enum Access {
     PULL,
     PUSH,
     DELETE;
 
+    /// Returns the token scope for this access to a repository, such as `repository:library/nginx:pull`.
     String scope(String path) {
         String actions = this == PUSH ? "pull,push" : name().toLowerCase(Locale.ROOT);
         return "repository:" + path + ":" + actions;

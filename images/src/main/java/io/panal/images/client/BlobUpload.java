@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 
-/// The upload of one blob to a registry: opens it, sends the content as one stream, continues after a broken
-/// connection, and commits it.
+/// Uploads one blob to a registry: sends the content as one stream, resumes after a broken connection, and commits
+/// the upload.
 final class BlobUpload {
     private static final int ATTEMPTS_MAX = 5;
     private static final String BINARY_MEDIA_TYPE = "application/octet-stream";
@@ -25,8 +25,10 @@ final class BlobUpload {
     private final LongConsumer progressListener;
     private String location;
 
-    /// @param location the address from the registry's answer when it opened the upload
-    /// @param progressListener gets the number of bytes sent so far
+    /// Prepares to send a blob to an upload that the registry has already opened.
+    ///
+    /// @param location the upload URL from the registry's response
+    /// @param progressListener a callback that receives the number of bytes sent so far
     BlobUpload(RegistrySession session, String location, Descriptor blob, BlobSource source, LongConsumer progressListener) {
         this.session = session;
         this.location = location;
@@ -35,6 +37,7 @@ final class BlobUpload {
         this.progressListener = progressListener;
     }
 
+    /// Sends and commits the blob, and resumes at the registry's offset after a transient failure.
     void run() throws IOException {
         long offset = 0;
         for (int attempt = 1; ; attempt++) {
@@ -75,6 +78,7 @@ final class BlobUpload {
         }
     }
 
+    /// Reports the number of bytes read for an upload, and records the time of the last read to detect a stall.
     private final class ProgressInput extends FilterInputStream {
         private final AtomicLong lastProgressNanos;
         private long sentBytes;
@@ -97,7 +101,8 @@ final class BlobUpload {
         }
     }
 
-    /// If the registry has dropped the upload, the first failure says why.
+    /// Returns the offset at which to resume after `failure`. If the registry has dropped the upload, rethrows
+    /// `failure`, which names the original cause.
     private long findResumeOffset(RegistryException failure) throws IOException {
         try {
             return queryReceivedBytes();
@@ -107,18 +112,18 @@ final class BlobUpload {
         }
     }
 
-    /// The number of bytes of this upload that the registry has.
+    /// Asks the registry how many bytes of this upload have arrived.
     private long queryReceivedBytes() throws IOException {
         HttpResponse<InputStream> response = RegistrySession.expect(session.send(new Call("GET", location)), 204, 202);
         updateLocation(response);
         String range = response.headers().firstValue("Range").orElse("0-0");
         String end = range.substring(range.indexOf('-') + 1).trim();
-        // Some registries answer 0--1 for nothing.
+        // Some registries report the range 0--1 for an empty upload.
         long last = end.matches("-1|\\d{1,18}") ? Long.parseLong(end) : Long.MAX_VALUE;
         if (last >= Math.max(1, blob.size())) {
             throw RegistryException.invalid("the registry reports an impossible range of an upload: " + range);
         }
-        // Registries answer 0-0 both for nothing and for one byte; we never send a single byte first.
+        // Registries report 0-0 both for no bytes and for one byte; this client never sends a single byte first.
         return last == 0 ? 0 : last + 1;
     }
 
@@ -128,6 +133,7 @@ final class BlobUpload {
         RegistrySession.expect(session.send(call), 201, 204).body().close();
     }
 
+    /// Closes the response, and takes the upload's next URL from the `Location` header.
     private void updateLocation(HttpResponse<InputStream> response) throws IOException {
         response.body().close();
         location = WebAddresses.resolve(

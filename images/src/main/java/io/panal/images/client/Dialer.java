@@ -19,15 +19,17 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLSocket;
 
-/// Finds out once for each host whether and how its registry can be reached.
+/// Determines and caches for each registry host whether the host is reachable, and whether to use verified HTTPS,
+/// unverified HTTPS or plain HTTP.
 ///
-/// Registries are reached over HTTPS with a valid certificate. For hosts that no authority certifies, and those
-/// that the user lists as insecure, any certificate and plain HTTP are accepted, as with docker's
-/// `insecure-registries`. A name that resolves to a private address does not count as insecure, because an attacker
-/// who controls DNS could do this with any name.
+/// The default is HTTPS with a valid certificate. For hosts that no public CA certifies, and hosts that the user
+/// lists as insecure, any certificate and plain HTTP are accepted, as with docker's `insecure-registries`. A name
+/// that resolves to a private address does not count as insecure, because an attacker who controls DNS could
+/// arrange that for any name.
 final class Dialer {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
-    /// A server without TLS may wait for a request instead of refusing the TLS handshake.
+    /// Limits the trial TLS handshake, because a server without TLS may wait for a request instead of rejecting
+    /// the handshake.
     private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(3);
 
     private final WebClient web;
@@ -35,12 +37,15 @@ final class Dialer {
     private volatile InsecureRegistries insecure;
     private final Map<String, CachedEndpoint> endpointCache = new ConcurrentHashMap<>();
 
-    /// Asks a registry for `/v2/`.
+    /// Tests whether a registry responds at an endpoint, by requesting `/v2/`.
     interface Probe {
+        /// Sends `GET /v2/` to the registry, and returns the HTTP status.
         int status(RegistryEndpoint registry) throws IOException;
     }
 
-    /// @param hadCertificates whether the host had files in `certs.d` when it was dialled
+    /// The cached result of probing a registry host.
+    ///
+    /// @param hadCertificates whether the host had files in `certs.d` at the time of the probe
     private record CachedEndpoint(RegistryEndpoint endpoint, boolean hadCertificates) {}
 
     Dialer(WebClient web, Probe probe, InsecureRegistries insecure) {
@@ -49,8 +54,10 @@ final class Dialer {
         this.insecure = insecure;
     }
 
-    /// @param host the host, with its port if it has one
-    /// @throws RegistryException with docker's message if nobody answers there
+    /// Returns the scheme and the certificate policy for a registry, from the cache or by probing the host.
+    ///
+    /// @param host the host, with an optional port
+    /// @throws RegistryException with docker's message if the host is unreachable
     RegistryEndpoint endpoint(String host) throws IOException, InterruptedException {
         URI https = url(host);
         boolean hasCertificates = hasCertificates(https);
@@ -71,22 +78,24 @@ final class Dialer {
         }
     }
 
-    /// Replaces the insecure registries; each host is checked again.
+    /// Replaces the list of insecure registries, and clears the cache so that each host is probed again.
     void setInsecureRegistries(InsecureRegistries others) {
         insecure = others;
         endpointCache.clear();
     }
 
-    /// Whether an administrator has listed this very registry as insecure; a range does not count.
+    /// Returns whether an administrator has listed this exact registry as insecure; an address range does not
+    /// count.
     boolean isListed(URI registry) {
         return insecure.named().stream().anyMatch(registry.getAuthority()::equalsIgnoreCase);
     }
 
-    /// Forgets how to reach a host, because this no longer works.
+    /// Removes the cached endpoint of a host after a failed request, so that the host is probed again.
     void forget(String host) {
         endpointCache.remove(host);
     }
 
+    /// Probes a registry host, directly or through the proxy, to choose the scheme and the certificate policy.
     private RegistryEndpoint dial(String host, URI https, boolean hasCertificates)
             throws IOException, InterruptedException {
         URI http = URI.create("http://" + host);
@@ -112,7 +121,9 @@ final class Dialer {
         return dialInsecure(https, http, addresses);
     }
 
-    /// If there is a proxy, this host may have neither a name server nor a route.
+    /// Resolves the name of a proxied registry, if the list of insecure registries contains address ranges.
+    ///
+    /// Returns an empty list on failure, because a host behind a proxy may have neither a name server nor a route.
     private List<InetAddress> addressesBehindProxy(URI https) throws InterruptedException {
         try {
             return insecure.hasRanges() ? NameLookup.addresses(https.getHost()) : List.of();
@@ -121,7 +132,11 @@ final class Dialer {
         }
     }
 
-    /// Only requests pass a proxy, and it answers them itself if the registry is down.
+    /// Chooses between unverified HTTPS and plain HTTP for an insecure registry behind a proxy, by requesting
+    /// `/v2/` with each scheme.
+    ///
+    /// Only HTTP requests pass a proxy. The status must be checked, because the proxy itself responds if the
+    /// registry is down.
     private RegistryEndpoint probeInsecureThroughProxy(URI https, URI http) throws IOException {
         var encrypted = new RegistryEndpoint(https, false);
         var plain = new RegistryEndpoint(http, false);
@@ -154,6 +169,7 @@ final class Dialer {
         return url;
     }
 
+    /// Chooses unverified HTTPS if an insecure registry responds to a TLS handshake, and otherwise plain HTTP.
     private static RegistryEndpoint dialInsecure(URI https, URI http, List<InetAddress> addresses)
             throws RegistryException {
         if (https.getPort() >= 0) {
@@ -173,7 +189,9 @@ final class Dialer {
         return new RegistryEndpoint(http, false);
     }
 
-    /// The first address that accepts a connection.
+    /// Returns the first address that accepts a TCP connection on `port`.
+    ///
+    /// @throws RegistryException with docker's message if no address accepts
     private static InetSocketAddress findReachableAddress(URI url, List<InetAddress> addresses, int port) throws RegistryException {
         String reason = "no address";
         for (InetAddress address : addresses) {
@@ -203,7 +221,8 @@ final class Dialer {
         }
     }
 
-    /// Go's message for the kernel's error.
+    /// Translates a failed TCP connect into the message that Go, and therefore docker, prints for the kernel's
+    /// error.
     static String describeConnectFailure(IOException failure) {
         if (failure instanceof SocketTimeoutException) {
             return "i/o timeout";

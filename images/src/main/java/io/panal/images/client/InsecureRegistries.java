@@ -6,12 +6,13 @@ import java.net.URI;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// Registries without a valid certificate.
+/// Decides which registries may be used without a valid certificate, like docker's `insecure-registries`.
 ///
-/// @param named the user's list: hosts, with their port if they have one, and address ranges
+/// @param named the configured entries: hosts with an optional port, and address ranges
 record InsecureRegistries(List<String> named) {
-    /// No authority certifies names without a dot and reserved names. Source: RFC 6761, RFC 8375, and ICANN's
-    /// resolution 2024.07.29.06 for `internal`.
+    /// Matches host names that no public CA certifies: names without a dot, and reserved names.
+    ///
+    /// Source: RFC 6761, RFC 8375, and ICANN's resolution 2024.07.29.06 for `internal`.
     private static final Pattern INTERNAL_HOST_NAME =
             Pattern.compile("(?i)[^.:]+|.+\\.(localhost|local|test|internal|home\\.arpa)");
 
@@ -19,10 +20,12 @@ record InsecureRegistries(List<String> named) {
         named = List.copyOf(named);
     }
 
-    /// @param hostAndPort host and optional port, as the user wrote them
+    /// Returns whether a registry needs no valid certificate, because the registry is on this host, has a private
+    /// address or an internal name, or is configured as insecure.
     ///
-    /// @param hasCertificates whether it has files in `certs.d`; then only the user's list and this host are
-    ///     exempt
+    /// @param hostAndPort the host and optional port, as the user wrote both
+    /// @param hasCertificates whether the registry has files in `certs.d`; then only the configured entries and
+    ///     this host are exempt
     boolean isInsecure(String hostAndPort, List<InetAddress> addresses, boolean hasCertificates) {
         String host = URI.create("https://" + hostAndPort).getHost();
         boolean isInternal =
@@ -32,7 +35,8 @@ record InsecureRegistries(List<String> named) {
                 || named.stream().anyMatch(name -> name.equalsIgnoreCase(hostAndPort) || isRangeOf(name, addresses));
     }
 
-    /// Whether [#isInsecure] needs a name's addresses.
+    /// Returns whether the configured entries include an address range, so that [#isInsecure] needs a host's
+    /// resolved addresses.
     boolean hasRanges() {
         return named.stream().anyMatch(name -> name.contains("/"));
     }

@@ -8,21 +8,21 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// One of the login methods that a registry offers in `WWW-Authenticate` (RFC 9110, 11.6.1).
+/// An authentication challenge from a registry's `WWW-Authenticate` header (RFC 9110, 11.6.1).
 ///
-/// @param scheme lower case, such as `bearer`
+/// @param scheme the authentication scheme in lower case, such as `bearer`
 record LoginChallenge(String scheme, Map<String, String> parameters) {
     private static final Pattern SCHEME_OR_PARAMETER = Pattern.compile("(?<scheme>[A-Za-z0-9!#$%&'*+.^_`|~-]+)\\s+(?=[A-Za-z])|"
             + "(?<key>[A-Za-z0-9_-]+)\\s*=\\s*(?:\"(?<quoted>(?:[^\"\\\\]|\\\\.)*+)\"|(?<plain>[^\\s,]+))");
 
-    /// The time to match grows with the square of the length.
+    /// Limits the part of a header that is parsed, because the time to match is quadratic in the length.
     private static final int HEADER_CHARACTERS_MAX = 8 << 10;
 
     LoginChallenge {
         parameters = Map.copyOf(parameters);
     }
 
-    /// All methods in the headers, in their order.
+    /// Parses all challenges in the values of `WWW-Authenticate` headers, in order.
     static List<LoginChallenge> parse(List<String> headers) {
         List<LoginChallenge> challenges = new ArrayList<>();
         for (String header : headers) {
@@ -57,7 +57,7 @@ record LoginChallenge(String scheme, Map<String, String> parameters) {
         return parameters.getOrDefault(name, "");
     }
 
-    /// Whether the registry refused because the token does not cover the request.
+    /// Returns whether the registry rejected the request because the token's scope does not cover the request.
     boolean isOutOfScope() {
         return parameter("error").equals("insufficient_scope");
     }

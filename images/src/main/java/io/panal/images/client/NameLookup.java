@@ -20,19 +20,20 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// Resolves names within a limited time, with the error messages of docker's resolver.
+/// Resolves host names with a timeout, and reports failures with the messages of docker's DNS resolver.
 final class NameLookup {
     private static final Duration TIMEOUT = Duration.ofSeconds(6);
     private static final int PROBE_MILLIS = 400;
 
     private NameLookup() {}
 
-    /// The addresses of a host, which may itself be an address.
+    /// Resolves a host name or a literal IP address.
     ///
-    /// @throws RegistryException `dial tcp: lookup HOST on SERVER:53: why`
+    /// @throws RegistryException if the lookup fails, with the message
+    ///     `dial tcp: lookup HOST on SERVER:53: REASON`
     static List<InetAddress> addresses(String host) throws RegistryException, InterruptedException {
-        // The system's resolver blocks in native code, so it needs a platform thread; it would block a carrier of
-        // virtual threads.
+        // Use a platform thread: the system's resolver blocks in native code, which would pin the carrier of a
+        // virtual thread.
         FutureTask<InetAddress[]> lookup = new FutureTask<>(() -> InetAddress.getAllByName(host));
         Thread.ofPlatform().daemon().name("lookup " + host).start(lookup);
         try {
@@ -46,13 +47,13 @@ final class NameLookup {
         }
     }
 
-    /// Whether the address belongs to this host or a private network.
+    /// Returns whether an IP address is a loopback address or belongs to a private network.
     static boolean isPrivate(InetAddress address) {
         boolean isUniqueLocal = address instanceof Inet6Address && (address.getAddress()[0] & 0xfe) == 0xfc;
         return address.isLoopbackAddress() || address.isSiteLocalAddress() || isUniqueLocal;
     }
 
-    /// Whether the host is written as such an address; names are not resolved.
+    /// Returns whether `host` is a literal loopback or private IP address. Names are not resolved.
     static boolean isPrivate(String host) {
         return AddressRanges.address(host).filter(NameLookup::isPrivate).isPresent();
     }
@@ -61,7 +62,8 @@ final class NameLookup {
         return RegistryException.unreachable("dial tcp: lookup %s on %s:53: %s".formatted(host, firstNameServer(), reason));
     }
 
-    /// Sends the name server a query for the root, only to find out what is wrong with it.
+    /// Sends a test query for the DNS root to the name server, and returns docker's description of how the server
+    /// fails.
     private static String diagnoseNameServer() {
         byte[] question = {0, 1, 1, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 2, 0, 1};
         try (DatagramSocket socket = new DatagramSocket()) {

@@ -11,45 +11,51 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The client for all registries. Create one for each program, because it keeps connections and its knowledge about
-/// each host.
+/// Gives access to the repositories of any OCI registry. Use a single instance in each process, because the client
+/// caches connections and the way to reach each host.
 ///
-/// It is thread-safe. Each call blocks and can be interrupted.
+/// Thread-safe. Each call blocks and can be interrupted.
 public final class RegistryClient implements AutoCloseable {
     private final RegistryTransport transport;
     private final String userAgent;
     private volatile List<String> mirrors;
     private volatile OwnRegistry swarmRegistry = (_, _) -> Optional.empty();
 
-    /// Uses this process's proxies and authorities.
+    /// Creates a client that uses this process's HTTP proxies and trusted CAs, without mirrors or configured
+    /// insecure registries.
     ///
     /// @param agent the `User-Agent`, such as `panal/0.1.0`
     public RegistryClient(String agent) {
         this(agent, List.of(), List.of(), OutboundSettings.ofProcess());
     }
 
-    /// @param insecure hosts, with their port if they have one, and address ranges such as `10.0.0.0/8`, which need
-    /// no valid certificate and may use plain HTTP
-    /// @param mirrors the mirrors of the default registry, such as `http://10.0.0.1:5000`; a mirror with http
+    /// Creates a client with the daemon's registry settings.
+    ///
+    /// @param insecure the registries that need no valid certificate and may use plain HTTP: hosts with an
+    ///     optional port, and address ranges such as `10.0.0.0/8`
+    /// @param mirrors the mirrors of the default registry, such as `http://10.0.0.1:5000`; a mirror with `http`
     ///     needs no certificate
+    /// @param outside the proxies, CAs and client certificates for outgoing connections
     public RegistryClient(String agent, List<String> insecure, List<String> mirrors, OutboundSettings outside) {
         this.userAgent = agent;
         this.mirrors = hosts(mirrors);
         this.transport = new RegistryTransport(collectInsecureRegistries(insecure, mirrors), outside);
     }
 
-    /// Replaces insecure registries and mirrors. Running downloads continue.
+    /// Replaces the lists of insecure registries and mirrors. Running downloads continue.
     public void reconfigure(List<String> insecure, List<String> mirrorUrls) {
         transport.setInsecureRegistries(collectInsecureRegistries(insecure, mirrorUrls));
         mirrors = hosts(mirrorUrls);
     }
 
-    /// Introduces this program's own registry.
+    /// Registers Panal's built-in registry, which is consulted before each registry session and issues tokens for
+    /// pushes.
     public void setOwnRegistry(OwnRegistry registry) {
         swarmRegistry = registry;
     }
 
-    /// The credentials for a push: a permit if it goes to this program's own registry, otherwise the user's.
+    /// Returns the credentials for a push: a newly issued token if `host` is Panal's built-in registry, otherwise
+    /// the user's credentials.
     public RegistryCredentials credentials(String host, OwnRegistry.Push push, RegistryCredentials userCredentials)
             throws IOException {
         return swarmRegistry
@@ -62,6 +68,7 @@ public final class RegistryClient implements AutoCloseable {
         return mirrors.stream().map(RegistryClient::host).toList();
     }
 
+    /// Combines the configured insecure registries with the mirrors that use plain HTTP.
     private static InsecureRegistries collectInsecureRegistries(List<String> insecure, List<String> mirrors) {
         List<String> unchecked = new ArrayList<>(insecure);
         mirrors.stream()
@@ -75,7 +82,8 @@ public final class RegistryClient implements AutoCloseable {
         return URI.create(url).getAuthority();
     }
 
-    /// The same repository in each mirror of its registry, in the order of preference; empty without mirrors.
+    /// Returns the image's repository in each mirror, in order of preference; empty without mirrors, or for an
+    /// image outside the default registry.
     public List<Repository> mirrors(Reference name) throws IOException {
         List<Repository> found = new ArrayList<>();
         if (name.domain().equals(Reference.DEFAULT_DOMAIN)) {
@@ -88,15 +96,16 @@ public final class RegistryClient implements AutoCloseable {
         return found;
     }
 
-    /// A repository with a login.
+    /// Opens a repository for the requested kind of access.
     ///
-    /// @throws RegistryException with docker's message if nobody answers there
+    /// @throws RegistryException with docker's message if the registry is unreachable
     public Repository repository(Reference name, RegistryCredentials credentials, Access access) throws IOException {
         return new Repository(
                 session(name.registryHost(), credentials, List.of(access.scope(name.path()))), name.withoutTagOrDigest());
     }
 
-    /// A repository for pushing, which can mount blobs from another repository of the same registry.
+    /// Opens a repository for pushing, with permission to mount blobs from `mountedFrom`, another repository of
+    /// the same registry.
     public Repository repository(Reference name, Reference mountedFrom, RegistryCredentials credentials)
             throws IOException {
         String push = Access.PUSH.scope(name.path());
@@ -106,9 +115,10 @@ public final class RegistryClient implements AutoCloseable {
         return new Repository(session(name.registryHost(), credentials, scopes), name.withoutTagOrDigest());
     }
 
-    /// Checks whether a registry exists and accepts the login, as `docker login` does.
+    /// Verifies that a registry is reachable and accepts the credentials, as `docker login` does.
     ///
-    /// @param host the host, with its port if it has one
+    /// @param host the host, with an optional port
+    /// @throws RegistryException if the registry is unreachable or rejects the credentials
     public void ping(String host, RegistryCredentials credentials) throws IOException {
         RegistryEndpoint endpoint = transport.endpoint(host);
         try {
@@ -123,7 +133,7 @@ public final class RegistryClient implements AutoCloseable {
         }
     }
 
-    /// The names of all repositories, if the registry lists them.
+    /// Returns the names of all repositories of a registry, which must support `/v2/_catalog`.
     public List<String> catalog(String host, RegistryCredentials credentials) throws IOException {
         return ResultPages.fetchAll(
                 session(host, credentials, List.of("registry:catalog:*")), "/v2/_catalog?n=1000", "repositories");
@@ -141,7 +151,7 @@ public final class RegistryClient implements AutoCloseable {
         return new RegistrySession(transport, endpoint, new ScopeLogin(transport, endpoint, login, scopes), userAgent);
     }
 
-    /// Ends all requests.
+    /// Closes the client, and aborts all requests in progress.
     @Override
     public void close() {
         transport.close();

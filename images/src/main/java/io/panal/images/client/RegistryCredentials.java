@@ -3,12 +3,12 @@ package io.panal.images.client;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
-/// How we authenticate to a registry.
+/// The credentials with which the client authenticates to a registry.
 public sealed interface RegistryCredentials {
-    /// Access without credentials.
+    /// Requests anonymous access to a registry, without credentials.
     record Anonymous() implements RegistryCredentials {}
 
-    /// A user's name and password.
+    /// A user name and password for a registry or the registry's token server.
     record Password(String username, String password) implements RegistryCredentials {
         String basicAuthHeader() {
             byte[] pair = (username + ":" + password).getBytes(StandardCharsets.UTF_8);
@@ -21,7 +21,7 @@ public sealed interface RegistryCredentials {
         }
     }
 
-    /// A refresh token from an earlier login. A token server exchanges it for a short-lived one.
+    /// A refresh token from an earlier login, which a token server exchanges for a short-lived bearer token.
     record IdentityToken(String username, String token) implements RegistryCredentials {
         @Override
         public String toString() {
@@ -37,19 +37,24 @@ public sealed interface RegistryCredentials {
         }
     }
 
-    /// A deployer's login. The registry then cannot send this program to a loopback or link-local address.
+    /// Wraps the credentials of a deployer (a non-admin user). With such credentials, the registry may not
+    /// redirect the daemon to a loopback or link-local address, which prevents server-side request forgery.
     record Confined(RegistryCredentials login) implements RegistryCredentials {}
 
+    /// Returns these credentials wrapped in [Confined] for a deployer (a non-admin user), and otherwise unchanged.
     default RegistryCredentials confinedIf(boolean isOfDeployer) {
         return isOfDeployer ? new Confined(this) : this;
     }
 
-    /// No credentials.
+    /// Returns the credentials for anonymous access to a registry.
     static RegistryCredentials anonymous() {
         return new Anonymous();
     }
 
-    /// The credentials in the fields of docker's `X-Registry-Auth`; an absent field is empty.
+    /// Chooses credentials from the fields of docker's `X-Registry-Auth` header, where an absent field is an empty
+    /// string.
+    ///
+    /// The order of precedence is registry token, identity token, password, and anonymous access.
     static RegistryCredentials of(String username, String password, String identityToken, String registryToken) {
         if (!registryToken.isEmpty()) {
             return new RegistryToken(registryToken);

@@ -2,11 +2,12 @@ package io.panal.images.client;
 
 import java.net.URI;
 
-/// How to connect to a registry.
+/// The base URL of a registry, with the security policy for connections.
 ///
-/// @param base such as `http://127.0.0.1:5000`
-/// @param isChecked whether its certificate must be valid; false only for [InsecureRegistries]
-/// @param isConfined see [RegistryCredentials.Confined]
+/// @param base the scheme, host and port, such as `http://127.0.0.1:5000`
+/// @param isChecked whether the server's certificate must be valid; false only for [InsecureRegistries]
+/// @param isConfined whether redirects to loopback and link-local addresses are forbidden, see
+///     [RegistryCredentials.Confined]
 record RegistryEndpoint(URI base, boolean isChecked, boolean isConfined) {
     RegistryEndpoint(URI base, boolean isChecked) {
         this(base, isChecked, false);

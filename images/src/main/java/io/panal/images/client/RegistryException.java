@@ -11,27 +11,28 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// A registry refused a request or could not be reached. The message is docker's.
+/// Signals that a registry rejected a request or could not be reached. The message matches docker's.
 public final class RegistryException extends IOException {
     @Serial
     private static final long serialVersionUID = 1;
 
-    /// The reason, as far as callers handle it differently.
+    /// The categories of registry failures that callers handle differently.
     public enum Kind {
         /// The manifest, blob or repository does not exist.
         MISSING,
-        /// The user is not allowed to do this.
+        /// The credentials are missing or invalid, or do not permit the operation.
         DENIED,
-        /// There was no answer in time, or the registry has an internal error; repeating the request may help.
+        /// The registry did not respond in time, or has an internal error; a retry may help.
         UNREACHABLE,
-        /// Request or answer are invalid; repeating the request does not help.
+        /// The request or the response is invalid; a retry does not help.
         REFUSED
     }
 
     private final Kind kind;
+    /// The registry's error code, such as `MANIFEST_UNKNOWN`; empty if there is none.
     private final String code;
 
-    /// The request that the message names; empty for none.
+    /// The description of the request that the message begins with; empty if the message names no request.
     private String request = "";
 
     RegistryException(Kind kind, String code, String message) {
@@ -40,12 +41,12 @@ public final class RegistryException extends IOException {
         this.code = code;
     }
 
-    /// Request or answer are invalid.
+    /// Creates a permanent failure for an invalid request or response.
     public static RegistryException invalid(String message) {
         return new RegistryException(Kind.REFUSED, "", message);
     }
 
-    /// Something does not exist.
+    /// Creates a failure for a manifest, blob or repository that does not exist.
     public static RegistryException missing(String message) {
         return new RegistryException(Kind.MISSING, "", message);
     }
@@ -60,28 +61,29 @@ public final class RegistryException extends IOException {
         return new RegistryException(Kind.UNREACHABLE, "", message);
     }
 
-    /// The reason, as far as callers handle it differently.
+    /// Returns the category of the failure, which indicates for example whether a retry may help.
     public Kind kind() {
         return kind;
     }
 
-    /// Whether the registry has another number of bytes of an upload than the sender assumed.
+    /// Returns whether the registry has received a different number of bytes of an upload than the sender assumed.
     boolean isUploadOffsetMismatch() {
         return code.equals("BLOB_UPLOAD_INVALID") || code.equals("RANGE_INVALID");
     }
 
-    /// Whether the registry asks to try again later.
+    /// Returns whether the registry responded with `TOOMANYREQUESTS`, which asks the client to retry later.
     public boolean isRateLimited() {
         return code.equals("TOOMANYREQUESTS");
     }
 
-    /// Whether a server has answered, but this host's certificates or its proxy's login do not fit.
+    /// Returns whether a server responded, but this host's certificates or proxy credentials are wrong for that
+    /// server.
     public boolean isLocalMisconfiguration() {
         return getCause() instanceof SettingsException
                 || (getCause() instanceof RegistryException inner && inner.isLocalMisconfiguration());
     }
 
-    /// The status with which docker's Engine API answers.
+    /// Returns the HTTP status with which docker's Engine API reports this failure: 404, 401 or 500.
     public int status() {
         return switch (kind) {
             case MISSING -> 404;
@@ -90,7 +92,8 @@ public final class RegistryException extends IOException {
         };
     }
 
-    /// The same failure with the prefix of `docker pull`.
+    /// Returns a copy whose message has the prefix that `docker pull` uses for this error, such as "manifest for
+    /// IMAGE not found".
     public RegistryException withPullPrefix(Reference reference) {
         String prefix = switch (code) {
             case "MANIFEST_UNKNOWN" -> "manifest for %s not found: ".formatted(reference.familiar());
@@ -105,7 +108,7 @@ public final class RegistryException extends IOException {
         return copy;
     }
 
-    /// The same failure, followed by what the user can do.
+    /// Returns a copy with advice for the user appended to the message.
     public RegistryException withAdvice(String advice) {
         RegistryException copy = new RegistryException(kind, code, getMessage() + "; " + advice);
         copy.request = request;
@@ -113,7 +116,8 @@ public final class RegistryException extends IOException {
         return copy;
     }
 
-    /// The same failure with its request as prefix, unless it already has one.
+    /// Returns a copy whose message begins with the description of the request, or this exception if the prefix is
+    /// already present.
     RegistryException withRequestPrefix(String request) {
         if (this.request.equals(request)) {
             return this;
@@ -124,9 +128,9 @@ public final class RegistryException extends IOException {
         return copy;
     }
 
-    /// Reads a registry's error answer.
+    /// Converts a registry's error response to an exception with docker's message.
     ///
-    /// @param isOutOfScope the registry answered `insufficient_scope`, for which docker says denied
+    /// @param isOutOfScope whether the registry reported `insufficient_scope`, which docker shows as "denied"
     static RegistryException of(int status, byte[] body, boolean isOutOfScope) {
         if (status == 401 && isOutOfScope) {
             return new RegistryException(Kind.DENIED, "DENIED", "denied: requested access to the resource is denied");
@@ -173,7 +177,8 @@ public final class RegistryException extends IOException {
         }
     }
 
-    /// Token servers answer `{"details": "incorrect username or password"}`.
+    /// Returns the details of a token server's error, such as `{"details": "incorrect username or password"}`, as
+    /// a suffix for a message; empty without details.
     private static String detailsSuffix(byte[] body) {
         try {
             String details = JsonMapper.shared().readTree(body).path("details").asString("");

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Requests to one registry with one login.
+/// Sends authenticated requests to one registry, with one set of credentials and scopes.
 final class RegistrySession {
     private static final int ERROR_BODY_BYTES_MAX = 64 << 10;
 
@@ -28,9 +28,10 @@ final class RegistrySession {
         this.userAgent = agent;
     }
 
-    /// A request to the registry.
+    /// The method, URL and headers of a request to the registry.
     ///
-    /// @param pathAndQuery relative to the root, or a complete URL from the registry
+    /// @param pathAndQuery a path relative to the registry's root, or a complete URL that the registry has
+    ///     supplied
     record Call(String method, String pathAndQuery, Map<String, String> headers) {
         Call {
             headers = Map.copyOf(headers);
@@ -41,8 +42,9 @@ final class RegistrySession {
         }
     }
 
-    /// A large body that can be read again.
+    /// Supplies a large request body, which may have to be sent again after authentication.
     interface Body {
+        /// Returns a new publisher of the request body for one attempt.
         BodyPublisher open() throws IOException;
     }
 
@@ -55,7 +57,9 @@ final class RegistrySession {
         return sendAuthenticated(call, request -> transport.send(request.method(call.method(), publisher), endpoint));
     }
 
-    /// Sends a large body; `lastProgressNanos` says when it was last read.
+    /// Sends a request with a large body, and fails if the upload stalls.
+    ///
+    /// @param lastProgressNanos the `System.nanoTime` at which the body was last read
     HttpResponse<InputStream> upload(Call call, Body body, AtomicLong lastProgressNanos) throws IOException {
         return sendAuthenticated(call, request -> {
             lastProgressNanos.set(System.nanoTime());
@@ -63,10 +67,13 @@ final class RegistrySession {
         });
     }
 
+    /// Performs one attempt of a request, so that the request can be repeated with another `Authorization` header.
     private interface RequestSender {
+        /// Adds the method and the body to `request`, sends the request, and returns the response.
         HttpResponse<InputStream> send(HttpRequest.Builder request) throws IOException;
     }
 
+    /// Sends a request, and after a 401 response authenticates and retries once.
     private HttpResponse<InputStream> sendAuthenticated(Call call, RequestSender sender) throws IOException {
         Optional<String> sentAuthorization = login.header();
         HttpResponse<InputStream> response = sender.send(request(call, sentAuthorization));
@@ -83,6 +90,8 @@ final class RegistrySession {
         return sender.send(request(call, login.header()));
     }
 
+    /// Obtains a new `Authorization` header for the registry's challenges, and returns whether to retry the
+    /// request.
     private boolean authenticateForRetry(Call call, List<LoginChallenge> challenges, Optional<String> sentAuthorization) throws IOException {
         try {
             return login.onUnauthorized(challenges, sentAuthorization);
@@ -111,7 +120,7 @@ authorization.ifPresent(value -> request.header("Authorization", value));
         return url.getScheme().equals(base.getScheme()) && url.getAuthority().equals(base.getAuthority());
     }
 
-    /// The failure in an answer. Reads and closes its body.
+    /// Converts an error response to an exception. Reads and closes the response body.
     static RegistryException failure(HttpResponse<InputStream> response) throws IOException {
         boolean isOutOfScope = LoginChallenge.parse(response.headers().allValues("WWW-Authenticate")).stream()
                 .anyMatch(LoginChallenge::isOutOfScope);
@@ -120,7 +129,9 @@ authorization.ifPresent(value -> request.header("Authorization", value));
         }
     }
 
-    /// Returns successful answers, with their body still unread.
+    /// Returns the response, with the body still unread, if the status is among `statuses`.
+    ///
+    /// @throws RegistryException with the registry's error for any other status
     static HttpResponse<InputStream> expect(HttpResponse<InputStream> response, Integer... statuses)
             throws IOException {
         if (List.of(statuses).contains(response.statusCode())) {

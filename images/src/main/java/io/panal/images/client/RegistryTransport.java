@@ -18,9 +18,10 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Sends requests with the JDK's client, and adds redirects, timeouts and docker's error messages.
+/// Sends requests to registries with the JDK's HTTP client, and adds redirects, timeouts and docker's error
+/// messages.
 final class RegistryTransport implements AutoCloseable {
-    /// After this time without data, a server counts as gone.
+    /// The time without any data after which a request to a registry fails.
     static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
 
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
@@ -46,9 +47,9 @@ final class RegistryTransport implements AutoCloseable {
         }
     }
 
-    /// Sends a request with a small body or none.
+    /// Sends a request with a small or empty body, and follows redirects.
     ///
-    /// @param registry the registry on whose behalf it is sent; the request may go to another host
+    /// @param registry the registry whose security policy applies; the request itself may address another host
     HttpResponse<InputStream> send(HttpRequest.Builder request, RegistryEndpoint registry) throws IOException {
         HttpRequest first = request.timeout(IDLE_TIMEOUT).build();
         HttpRequest currentRequest = first;
@@ -65,13 +66,17 @@ final class RegistryTransport implements AutoCloseable {
                 .withRequestPrefix(describeRequest(first));
     }
 
-    /// Sends a request with a large body; `lastProgressNanos` contains the time in nanoseconds at which its source
-    /// was last read.
+    /// Sends a request with a large body, and fails if the upload stalls. Does not follow redirects.
+    ///
+    /// @param lastProgressNanos the `System.nanoTime` at which the body's source was last read
     HttpResponse<InputStream> upload(HttpRequest request, RegistryEndpoint registry, AtomicLong lastProgressNanos)
             throws IOException {
         return sendOnce(request, registry, lastProgressNanos);
     }
 
+    /// Sends a single request without following redirects.
+    ///
+    /// @param lastProgressNanos the time of an upload's last progress; `Long.MAX_VALUE` disables the stall check
     private HttpResponse<InputStream> sendOnce(HttpRequest request, RegistryEndpoint registry, AtomicLong lastProgressNanos)
             throws IOException {
         requireAllowed(request.uri(), registry);
@@ -88,8 +93,10 @@ final class RegistryTransport implements AutoCloseable {
         }
     }
 
-    /// Refuses a loopback or link-local address to which a deployer's registry leads. Programs there, such as a
-    /// cloud's metadata service, trust whoever reaches them.
+    /// Rejects a loopback or link-local URL that the registry of a deployer (a non-admin user) has supplied, to
+    /// prevent server-side request forgery.
+    ///
+    /// Programs at such addresses, such as a cloud's metadata service, trust any client that can connect.
     void requireAllowed(URI url, RegistryEndpoint registry) throws IOException {
         URI base = registry.base();
         boolean isRegistry =
@@ -106,7 +113,9 @@ final class RegistryTransport implements AutoCloseable {
         }
     }
 
-    /// The JDK keeps these addresses for 30 s, and connects to one of them.
+    /// Returns whether the URL's host resolves to a loopback, link-local or wildcard address.
+    ///
+    /// The JDK caches the lookup for 30 s, so the following connection uses an address that was checked here.
     private boolean isLocal(URI url) throws IOException {
         try {
             return NameLookup.addresses(url.getHost()).stream()
@@ -123,6 +132,7 @@ final class RegistryTransport implements AutoCloseable {
         }
     }
 
+    /// Sends `GET /v2/` to a registry, and returns the HTTP status.
     private int probeStatus(RegistryEndpoint registry) throws IOException {
         HttpRequest request = HttpRequest.newBuilder(registry.resolve("/v2/"))
                 .timeout(IDLE_TIMEOUT)
@@ -132,7 +142,8 @@ final class RegistryTransport implements AutoCloseable {
         return response.statusCode();
     }
 
-    /// A login is only for the host that asked for it, so redirects to other hosts do not get it.
+    /// Copies a request for a redirect target. Drops the `Authorization` header if the scheme or host changes,
+    /// because credentials are meant only for the original host.
     private static HttpRequest buildRedirectRequest(HttpRequest first, URI to) {
         boolean isSameHost = first.uri().getAuthority().equals(to.getAuthority())
                 && first.uri().getScheme().equals(to.getScheme());
@@ -141,6 +152,7 @@ final class RegistryTransport implements AutoCloseable {
                 .build();
     }
 
+    /// Converts a transport error to an exception with docker's message, and drops the host's cached endpoint.
     private IOException translateFailure(HttpRequest request, IOException cause) {
         dialer.forget(request.uri().getAuthority());
         String reason = switch (cause) {
@@ -161,12 +173,13 @@ final class RegistryTransport implements AutoCloseable {
         return uri.getHost() + ":" + port;
     }
 
-    /// `Get "http://host/path"`, the beginning of every error message in Go's client.
+    /// Formats a request as `Get "http://host/path"`, the prefix of every error message of Go's HTTP client.
     static String describeRequest(HttpRequest request) {
         String method = request.method();
         return method.charAt(0) + method.substring(1).toLowerCase(Locale.ROOT) + " \"" + request.uri() + "\"";
     }
 
+    /// Restores the thread's interrupt flag, and returns an exception with docker's message "context canceled".
     static InterruptedIOException restoreInterruptAsCancellation() {
         Thread.currentThread().interrupt();
         return new InterruptedIOException("context canceled");

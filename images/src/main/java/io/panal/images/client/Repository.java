@@ -17,9 +17,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 
-/// One repository of a registry with one login. It is thread-safe.
+/// Pulls and pushes the manifests and blobs of one registry repository, with one set of credentials. Thread-safe.
 ///
-/// Every method throws [RegistryException] if the registry refuses or cannot be reached.
+/// Every method throws [RegistryException] if the registry rejects the request or cannot be reached.
 public final class Repository {
     private static final int PUSH_ATTEMPTS_MAX = 3;
     private static final Duration RETRY_BACKOFF_STEP = Duration.ofSeconds(1);
@@ -39,22 +39,22 @@ public final class Repository {
         this.manifestHeaders = manifestHeaders;
     }
 
-    /// Asks a mirror to answer within seconds if it is still fetching an image, so that a pull can say why it
-    /// waits.
+    /// Returns a copy that sends `Prefer: wait=3` with manifest requests. A mirror that is still fetching the
+    /// image then responds within seconds, so that the pull can report the reason for the delay.
     Repository asMirror() {
         var headers = new HashMap<>(ACCEPT_ANY_MANIFEST);
         headers.put("Prefer", "wait=3");
         return new Repository(session, name, headers);
     }
 
-    /// The repository's name.
+    /// Returns the reference of this repository, without a tag.
     public Reference name() {
         return name;
     }
 
-    /// Resolves a tag or digest without downloading anything.
+    /// Resolves a tag or digest to a manifest's descriptor with a HEAD request, without downloading the manifest.
     ///
-    /// @return empty if it does not exist, or the registry does not say
+    /// @return empty if the manifest does not exist, or the response lacks the needed headers
     public Optional<Descriptor> resolve(String selector) throws IOException {
         HttpResponse<InputStream> response = session.send(new Call("HEAD", manifestPath(selector), ACCEPT_ANY_MANIFEST));
         response.body().close();
@@ -72,7 +72,10 @@ public final class Repository {
         }
     }
 
-    /// The manifest or index for a tag or digest.
+    /// Downloads the manifest or index for a tag or digest.
+    ///
+    /// @throws RegistryException if the manifest is missing, malformed, larger than 4 MiB, or does not match the
+    ///     requested digest
     public Manifest manifest(String selector) throws IOException {
         HttpResponse<InputStream> response =
                 RegistrySession.expect(session.send(new Call("GET", manifestPath(selector), manifestHeaders)), 200);
@@ -97,6 +100,7 @@ public final class Repository {
         }
     }
 
+    /// Returns the digest in `selector` if `bytes` match that digest, and otherwise the actual digest of `bytes`.
     private static Digest digest(String selector, byte[] bytes) {
         try {
             Digest expected = Digest.parse(selector);
@@ -106,7 +110,7 @@ public final class Repository {
         }
     }
 
-    /// A blob's bytes from an offset on. The caller must check the digest.
+    /// Opens a download of a blob, starting at the byte `offset`. The caller must verify the digest.
     public InputStream blob(Descriptor blob, long offset) throws IOException {
         Map<String, String> range = offset == 0 ? Map.of() : Map.of("Range", "bytes=" + offset + "-");
         HttpResponse<InputStream> response =
@@ -117,7 +121,7 @@ public final class Repository {
         return response.body();
     }
 
-    /// Whether the repository has a blob.
+    /// Returns whether the repository contains a blob, according to a HEAD request.
     public boolean hasBlob(Digest blob) throws IOException {
         HttpResponse<InputStream> response = session.send(new Call("HEAD", blobPath(blob)));
         if (response.statusCode() == 404) {
@@ -128,14 +132,14 @@ public final class Repository {
         return true;
     }
 
-    /// Uploads a blob as one stream, and continues after a broken connection.
+    /// Uploads a blob as one stream, and resumes or restarts the upload after a broken connection.
     ///
-    /// @param progressListener gets the number of bytes sent so far
+    /// @param progressListener a callback that receives the number of bytes sent so far
     public void push(Descriptor blob, BlobSource source, LongConsumer progressListener) throws IOException {
         for (int attempt = 1; ; attempt++) {
             try {
                 if (attempt > 1 && hasBlob(blob.digest())) {
-                    // Only the answer was lost.
+                    // The previous attempt succeeded, and only the response was lost.
                     return;
                 }
                 HttpResponse<InputStream> opened =
@@ -154,7 +158,8 @@ public final class Repository {
         }
     }
 
-    /// Mounts a blob from another repository of the same registry, or uploads it.
+    /// Mounts a blob from another repository of the same registry, or uploads the blob if the registry declines
+    /// the mount.
     ///
     /// @return whether the mount succeeded
     public boolean mountOrPush(Descriptor blob, Reference from, BlobSource source, LongConsumer progressListener)
@@ -178,7 +183,9 @@ public final class Repository {
         return WebAddresses.resolve(opened.uri(), location).toString();
     }
 
-    /// Uploads a manifest with a tag or its own digest.
+    /// Uploads a manifest to the repository.
+    ///
+    /// @param selector a tag, or the manifest's own digest
     public void put(Manifest manifest, String selector) throws IOException {
         Map<String, String> type = Map.of("Content-Type", manifest.descriptor().mediaType());
         Call call = new Call("PUT", manifestPath(selector), type);
@@ -187,7 +194,7 @@ public final class Repository {
                 .close();
     }
 
-    /// All tags, in the registry's order.
+    /// Returns all tags of the repository, in the registry's order.
     public List<String> tags() throws IOException {
         List<String> tags = ResultPages.fetchAll(session, path() + "/tags/list?n=1000", "tags");
         if (!tags.stream().allMatch(Reference::isTag)) {

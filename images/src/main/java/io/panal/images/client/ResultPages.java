@@ -13,7 +13,8 @@ import java.util.regex.Pattern;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
-/// Lists in several pages, each with the address of the next in `Link: <...>; rel="next"`.
+/// Reads a registry's paginated lists, where each page names the next page in the header
+/// `Link: <...>; rel="next"`.
 final class ResultPages {
     private static final Pattern NEXT_PAGE_LINK = Pattern.compile("<([^>]+)>;\\s*rel=\"?next\"?");
     private static final int PAGE_BYTES_MAX = 4 << 20;
@@ -21,7 +22,9 @@ final class ResultPages {
 
     private ResultPages() {}
 
-    /// @param field the JSON field with the names
+    /// Fetches all pages of a list of tags or repositories, and returns the names.
+    ///
+    /// @param field the JSON field that holds the names
     static List<String> fetchAll(RegistrySession session, String pathAndQuery, String field) throws IOException {
         try (var budget = new ListBudget()) {
             return fetchAll(session, pathAndQuery, field, budget);

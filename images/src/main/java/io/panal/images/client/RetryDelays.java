@@ -3,11 +3,14 @@ package io.panal.images.client;
 import java.io.InterruptedIOException;
 import java.time.Duration;
 
-/// Waits before another attempt to get an image.
+/// Sleeps for the backoff between two attempts of a registry operation.
 public final class RetryDelays {
     private RetryDelays() {}
 
-    /// @throws InterruptedIOException in Docker's words, if the client has left
+    /// Sleeps before a retry.
+    ///
+    /// @throws InterruptedIOException with Docker's message "context canceled" if the thread is interrupted, as
+    ///     when the client disconnects
     public static void sleep(Duration pause) throws InterruptedIOException {
         try {
             Thread.sleep(pause);

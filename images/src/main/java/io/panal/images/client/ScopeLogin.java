@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
-/// Our authentication at one registry for one scope: none until the registry asks for it, then a password or a
-/// token.
+/// Maintains the `Authorization` header for one registry and one set of scopes: no header until the registry sends
+/// a challenge, then a password or a bearer token.
 final class ScopeLogin {
     private static final int TOKEN_RESPONSE_BYTES_MAX = 1 << 20;
     private static final String OAUTH_CLIENT_ID = "panal";
@@ -28,7 +28,9 @@ final class ScopeLogin {
     private final List<String> scopes;
     private volatile Optional<String> header;
 
-    /// @param scopes such as `repository:library/nginx:pull`; empty for the registry as a whole
+    /// Creates the authentication state for a session, without contacting the registry.
+    ///
+    /// @param scopes the token scopes, such as `repository:library/nginx:pull`; empty for the registry as a whole
     ScopeLogin(
             RegistryTransport transport,
             RegistryEndpoint endpoint,
@@ -43,16 +45,17 @@ final class ScopeLogin {
                 : Optional.empty();
     }
 
-    /// The current `Authorization` header.
+    /// Returns the current value of the `Authorization` header; empty before authentication.
     Optional<String> header() {
         return header;
     }
 
-    /// Handles a 401 answer.
+    /// Handles a 401 response by obtaining a new `Authorization` header, unless another thread has already
+    /// replaced the header.
     ///
     /// @param rejectedHeader the `Authorization` header that the registry did not accept
-    /// @return whether to repeat the request
-    /// @throws RegistryException if we have no credentials, or the token server refuses them
+    /// @return whether to retry the request
+    /// @throws RegistryException if credentials are missing, or the token server rejects the credentials
     boolean onUnauthorized(List<LoginChallenge> challenges, Optional<String> rejectedHeader) throws IOException {
         synchronized (this) {
             if (!header.equals(rejectedHeader)) {
@@ -69,6 +72,7 @@ final class ScopeLogin {
         }
     }
 
+    /// Returns the `Authorization` header that satisfies a challenge; empty for an unsupported scheme.
     private Optional<String> authorizationFor(LoginChallenge challenge) throws IOException {
         return switch (challenge.scheme()) {
             case "bearer" -> Optional.of("Bearer " + fetchToken(challenge));
@@ -87,7 +91,8 @@ final class ScopeLogin {
     private String fetchToken(LoginChallenge challenge) throws IOException {
         URI realm = realm(challenge);
         transport.requireAllowed(realm, endpoint);
-        // The token server gets the password, so it is checked at least as well as its registry.
+        // The token server receives the password, so the server's certificate is verified at least as strictly as
+        // the registry's.
         boolean isChecked = endpoint.isChecked()
                 || (realm.getScheme().equals("https")
                         && transport.endpoint(realm.getAuthority()).isChecked());
@@ -106,6 +111,8 @@ final class ScopeLogin {
         }
     }
 
+    /// Returns the URL of the token server that a challenge names. Rejects plain HTTP if the registry uses
+    /// verified HTTPS.
     private URI realm(LoginChallenge challenge) throws RegistryException {
         URI realm = WebAddresses.resolve(endpoint.base(), challenge.parameter("realm"));
         // If the registry has a certificate, never send the password unencrypted.

@@ -17,13 +17,17 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// A response's body as a stream whose reads time out. The JDK's own stream would wait for ever.
+/// Exposes an HTTP response body as a stream whose reads time out. The JDK's own stream would block forever.
 public final class TimedBody extends BlockInput implements BodySubscriber<InputStream> {
+    /// An event that the HTTP client's thread queues for the reader of the body.
     private sealed interface Signal {
+        /// Carries newly received bytes of the response body.
         record Data(List<ByteBuffer> buffers) implements Signal {}
 
+        /// Reports that receiving the response body has failed.
         record Failed(Throwable reason) implements Signal {}
 
+        /// Marks the regular end of the response body.
         record Finished() implements Signal {}
     }
 
@@ -33,7 +37,7 @@ public final class TimedBody extends BlockInput implements BodySubscriber<InputS
     private volatile Flow.@Nullable Subscription subscription;
     private boolean isFinished;
 
-    /// @param timeout timeout of each read
+    /// Creates a body subscriber whose reads fail after `timeout` without data.
     public TimedBody(Duration timeout) {
         this.timeout = timeout;
     }
@@ -115,7 +119,7 @@ public final class TimedBody extends BlockInput implements BodySubscriber<InputS
         }
     }
 
-    /// Closes the connection unless everything was read.
+    /// Cancels the download and closes the connection, unless the whole body has been read.
     @Override
     public void close() {
         Flow.Subscription from = subscription;

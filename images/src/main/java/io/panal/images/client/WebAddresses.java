@@ -3,14 +3,16 @@ package io.panal.images.client;
 import java.net.URI;
 import java.net.URISyntaxException;
 
-/// Reads the addresses that a registry names: of redirects, uploads, next pages and token servers.
+/// Parses and validates the URLs that a registry supplies for redirects, uploads, next pages and token servers.
 final class WebAddresses {
     private static final int PORT_MAX = 65_535;
 
     private WebAddresses() {}
 
-    /// @param text may be relative to `base`
-    /// @throws RegistryException unless it is an address of HTTP or HTTPS with a host
+    /// Resolves and validates a URL from a registry's response.
+    ///
+    /// @param text an absolute URL, or a URL relative to `base`
+    /// @throws RegistryException unless the result is an HTTP or HTTPS URL with a host
     static URI resolve(URI base, String text) throws RegistryException {
         try {
             URI address = base.resolve(new URI(text));

@@ -1,7 +1,8 @@
-/// The client for registries: one blocking call for each request, with logins, redirects and docker's error
-/// messages.
+/// Implements the client for OCI registries: one blocking call for each request, with authentication, redirects
+/// and docker's error messages.
 ///
-/// **Invariant:** every wait has a timeout; only the registry and the token server that it names get the password.
+/// **Invariant:** every wait has a timeout; a password is sent only to the registry and to the token server that
+/// the registry names.
 @NullMarked
 package io.panal.images.client;
 

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The recipes of the applications in `examples/apps`.
+/// Defines how the images for the applications in `examples/apps` are built from Debian's packages.
 final class ApplicationRecipes {
     private static final String APACHE_CONFIGURATION = formatLinePerWord(
                     "LoadModule %1$s_module /usr/lib/apache2/modules/mod_%1$s.so",
@@ -32,7 +32,8 @@ final class ApplicationRecipes {
 
     private ApplicationRecipes() {}
 
-    /// With Galera, and the programs with which it copies a member's data.
+    /// Returns the recipe of the MariaDB image, including Galera and the programs with which Galera copies a
+    /// cluster member's data.
     static Recipe mariadb() {
         List<PackageStep> steps = new ArrayList<>(Recipes.BASE_STEPS);
         steps.addAll(List.of(
@@ -57,7 +58,7 @@ final class ApplicationRecipes {
         return new Recipe("mariadb", "mariadb-server", others, Recipes.INSTALL_ONLY_PACKAGES, steps, run);
     }
 
-    /// With Sentinel, which is `redis-server --sentinel`.
+    /// Returns the recipe of the Redis image, including Sentinel, which runs as `redis-server --sentinel`.
     static Recipe redis() {
         List<PackageStep> steps = new ArrayList<>(Recipes.BASE_STEPS);
         steps.addAll(List.of(
@@ -75,7 +76,7 @@ final class ApplicationRecipes {
         return new Recipe("redis", "redis-server", Recipes.BASE_PACKAGES, Recipes.INSTALL_ONLY_PACKAGES, steps, run);
     }
 
-    /// WordPress with Apache and PHP.
+    /// Returns the recipe of the WordPress image, with Apache and PHP.
     static Recipe wordpress() {
         List<PackageStep> steps = new ArrayList<>(Recipes.BASE_STEPS);
         steps.addAll(List.of(
@@ -105,7 +106,8 @@ final class ApplicationRecipes {
         return new Recipe("wordpress", "wordpress", others, Recipes.INSTALL_ONLY_PACKAGES, steps, run);
     }
 
-    /// What `examples/apps/patroni/Dockerfile` builds as `etcd`. Docker Hub has no such image.
+    /// Returns the recipe of the image that `examples/apps/patroni/Dockerfile` builds as `etcd`. Docker Hub has no
+    /// such image.
     static Recipe etcd() {
         List<String> others = new ArrayList<>(Recipes.BASE_PACKAGES);
         others.add("etcd-client");
@@ -113,7 +115,7 @@ final class ApplicationRecipes {
         return new Recipe("etcd", "etcd-server", others, Recipes.INSTALL_ONLY_PACKAGES, Recipes.BASE_STEPS, run);
     }
 
-    /// What the same file builds as `patroni`.
+    /// Returns the recipe of the image that `examples/apps/patroni/Dockerfile` builds as `patroni`.
     static Recipe patroni() {
         List<PackageStep> steps = new ArrayList<>(Recipes.BASE_STEPS);
         steps.addAll(List.of(

@@ -10,12 +10,16 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// Keeps other threads and programs from one part of the cache.
+/// Holds an exclusive lock on one part of the cache of Debian packages and images, against other threads and other
+/// processes.
 record CacheLock(ReentrantLock threadLock, FileChannel file) implements Closeable {
-    /// A file lock excludes other programs, but a second one within this program throws an exception.
+    /// The in-process lock for each lock file. A file lock excludes other processes, but a second file lock within
+    /// the same JVM throws an exception.
     private static final Map<Path, ReentrantLock> THREAD_LOCKS = new ConcurrentHashMap<>();
 
-    /// @param onWait runs before each wait
+    /// Blocks until the lock on one part of the cache is acquired.
+    ///
+    /// @param onWait a callback that runs before each wait for another thread or process
     static CacheLock acquire(Path cache, String part, Runnable onWait) throws IOException {
         Path path = Files.createDirectories(cache).toRealPath().resolve(part + ".lock");
         ReentrantLock threadLock = THREAD_LOCKS.computeIfAbsent(path, _ -> new ReentrantLock());
@@ -31,7 +35,8 @@ record CacheLock(ReentrantLock threadLock, FileChannel file) implements Closeabl
         }
     }
 
-    /// The lock ends with the channel.
+    /// Opens the lock file, and blocks until the file lock is acquired. Closing the returned channel releases the
+    /// lock.
     private static FileChannel openAndLock(Path path, Runnable onWait) throws IOException {
         FileChannel file = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         try {

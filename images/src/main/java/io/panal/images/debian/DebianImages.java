@@ -25,49 +25,52 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
-/// Builds images from Debian's packages: the same programs as in the public images, with a label that says where
-/// they come from.
+/// Builds substitutes for public images from Debian's packages: the same programs, with labels that name the
+/// source.
 ///
 /// Needs apt-get, dpkg-deb and tar on the host, and runs no containers. Each image is built once and kept in the
-/// given directory. Two programs may build at the same time, and no image waits for another to be packed.
+/// cache directory. Two processes may build at the same time, and no image waits for another image to be packed.
 public final class DebianImages {
     private static final String VERSION_ANNOTATION = "org.opencontainers.image.version";
 
     private DebianImages() {}
 
-    /// Debian's nginx. It serves its welcome page on port 80 and logs to the container's output.
+    /// Returns an image of Debian's nginx, from the cache or newly built. The container serves the welcome page on
+    /// port 80, and logs to stdout and stderr.
     ///
-    /// @param progress gets a short line for each step
+    /// @param progress a callback that receives a short line for each step
     /// @throws IOException if a package is not available, with apt's reason
     public static OciLayout nginx(Path cache, Consumer<String> progress) throws IOException {
         return openOrBuild(Recipes.nginx(), cache, progress);
     }
 
-    /// Debian's static busybox: a shell and a web server in two megabytes.
+    /// Returns an image of Debian's static busybox, from the cache or newly built: a shell and a web server in two
+    /// megabytes.
     ///
-    /// @param progress gets a short line for each step
+    /// @param progress a callback that receives a short line for each step
     /// @throws IOException if the package is not available, with apt's reason
     public static OciLayout busybox(Path cache, Consumer<String> progress) throws IOException {
         return openOrBuild(Recipes.busybox(), cache, progress);
     }
 
-    /// A Debian without apt that has these packages: the first layer of the playground's image.
+    /// Returns a Debian image that contains `packages` but not apt, from the cache or newly built. The
+    /// playground's image uses the result as the first layer.
     ///
-    /// @param progress gets a short line for each step
+    /// @param progress a callback that receives a short line for each step
     /// @throws IOException if a package is not available, with apt's reason
     public static OciLayout system(List<String> packages, Path cache, Consumer<String> progress) throws IOException {
         return openOrBuild(Recipes.system(packages), cache, progress);
     }
 
-    /// The replacement for an image of the public registry, if one can be built: busybox, debian, eclipse-temurin,
-    /// mariadb, nginx, postgres, redis, registry, wordpress.
+    /// Returns a substitute for an image of Docker Hub, from the cache or newly built. Recipes exist for busybox,
+    /// debian, eclipse-temurin, etcd, mariadb, nginx, patroni, postgres, redis, registry and wordpress.
     ///
-    /// @param path such as `library/nginx`
-    /// @param tag `latest`, or the beginning of a version
-    /// @param progress gets a short line for each step
-    /// @return empty for other names
-    /// @throws IOException if a package is not available, with apt's reason, or only in another version than the
-    /// tag's
+    /// @param path the repository's path, such as `library/nginx`
+    /// @param tag the requested tag: `latest`, or a version prefix
+    /// @param progress a callback that receives a short line for each step
+    /// @return empty if no recipe exists for `path`
+    /// @throws IOException if a package is not available, with apt's reason, or if the available version does not
+    ///     match the tag
     public static Optional<OciLayout> find(String path, String tag, Path cache, Consumer<String> progress)
             throws IOException {
         Optional<Recipe> recipe = Recipes.find(path, tag);
@@ -86,9 +89,9 @@ public final class DebianImages {
                 .formatted(recipe.get().name(), version, tag));
     }
 
-    /// Pushes an image to a registry without login, except layers that the registry has.
+    /// Pushes an image anonymously to a registry, and skips layers that the registry already has.
     ///
-    /// @return the tag's new target
+    /// @return the manifest that the tag now refers to
     public static Descriptor push(OciLayout image, Reference name, RegistryClient client) throws IOException {
         Pusher.Order order = new Pusher.Order(name, image.manifest(), RegistryCredentials.anonymous());
         return new Pusher(client, image).push(order, _ -> {});
@@ -99,7 +102,7 @@ public final class DebianImages {
         String fingerprint =
                 Digest.of(recipe.text().getBytes(StandardCharsets.UTF_8)).brief();
         Path imageDirectory = cache.resolve(recipe.name() + "-" + fingerprint);
-        // An image appears at once and never changes, so it is read without a lock.
+        // An image is moved into place atomically and never changes, so reading needs no lock.
         if (!Files.exists(imageDirectory.resolve("index.json"))) {
             try (var _ = CacheLock.acquire(cache, recipe.name(), () -> progress.accept("another pull is making it"))) {
                 if (!Files.exists(imageDirectory.resolve("index.json"))) {
@@ -110,6 +113,8 @@ public final class DebianImages {
         return OciLayout.open(imageDirectory);
     }
 
+    /// Downloads and unpacks a recipe's packages, packs the files as a single-layer image, and moves the image
+    /// atomically to `imageDirectory`.
     private static void build(Recipe recipe, Path cache, Path imageDirectory, Consumer<String> progress) throws IOException {
         List<Archive> archives;
         try (var _ = CacheLock.acquire(cache, "packages", () -> progress.accept("apt is fetching for another image"))) {
@@ -135,6 +140,7 @@ public final class DebianImages {
         }
     }
 
+    /// Returns the recipe's main package among the downloaded packages, or throws if the package is missing.
     private static Archive main(Recipe recipe, List<Archive> archives) throws IOException {
         return archives.stream()
                 .filter(one -> one.name().equals(recipe.mainPackage()))

@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// Runs a program of the host and waits for its end.
+/// Runs an external program on the host, and waits for the program to exit.
 record HostProgram(List<String> command) {
     private static final int TIMEOUT_MINUTES = 10;
     private static final int STDERR_CHARACTERS_MAX = 2000;
@@ -27,7 +27,8 @@ record HostProgram(List<String> command) {
         return new HostProgram(List.of(words));
     }
 
-    /// A static program. If it is for the other processor, QEMU's emulator on the path runs it.
+    /// Creates the command for a static ELF executable. An executable for the other CPU architecture (amd64 or
+    /// arm64) runs under QEMU's emulator from `PATH`.
     static HostProgram ofAnyArchitecture(Path program, String argument) throws IOException {
         try (InputStream header = Files.newInputStream(program)) {
             header.skipNBytes(ELF_MACHINE_OFFSET);
@@ -39,14 +40,15 @@ record HostProgram(List<String> command) {
         }
     }
 
-    /// Handles a program's output while it runs.
+    /// Consumes the stdout of a running program.
     interface Reader {
+        /// Reads the program's stdout while the program runs.
         void read(InputStream output) throws IOException;
     }
 
-    /// The program's output as text.
+    /// Runs the program, and returns stdout as a string.
     ///
-    /// @throws IOException if it fails, with its output
+    /// @throws IOException if the program fails; the message contains the end of stderr
     String output() throws IOException {
         StringBuilder text = new StringBuilder();
         run(output -> text.append(new String(output.readAllBytes(), StandardCharsets.UTF_8)));
@@ -57,7 +59,7 @@ record HostProgram(List<String> command) {
         run(output -> output.transferTo(OutputStream.nullOutputStream()));
     }
 
-    /// Writes the program's output to a file.
+    /// Runs the program with stdout redirected to a file.
     void runInto(Path file) throws IOException {
         run(ProcessBuilder.Redirect.to(file.toFile()), _ -> {});
     }
@@ -111,6 +113,7 @@ record HostProgram(List<String> command) {
         }
     }
 
+    /// Creates the exception for a failed run, with the end of the program's stderr.
     private IOException failure(String reason, String stderr) {
         String stripped = stderr.strip();
         String tail = stripped.substring(Math.max(0, stripped.length() - STDERR_CHARACTERS_MAX));

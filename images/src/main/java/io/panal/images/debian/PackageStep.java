@@ -16,43 +16,43 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/// One change that a package's maintainer script would make, or that an image needs.
+/// A change to an image's root file system after unpacking the packages: either a change that a package's
+/// maintainer script would make, or a change that the image needs.
 sealed interface PackageStep {
-    /// Copies a file of a package; does nothing if the file is missing.
+    /// Copies a file within the image's root file system; does nothing if the source is missing.
     record Copy(String from, String to) implements PackageStep {}
 
-    /// Creates a symbolic link, and replaces a file or an empty directory.
+    /// Creates a symlink at the path `at` with the target `to`, and replaces an existing file or empty directory.
     record Link(String at, String to) implements PackageStep {}
 
-    /// Creates in a directory a link to each file whose path matches a pattern.
+    /// Creates a symlink in the directory `at` to each file whose path matches `glob`.
     record LinkAll(String at, String glob) implements PackageStep {}
 
-    /// Removes files and directories.
+    /// Removes files and directories from the image's root file system.
     ///
-    /// @param glob the pattern of their paths
+    /// @param glob the pattern of the paths to remove
     record Remove(String glob) implements PackageStep {}
 
-    /// Creates a directory.
+    /// Creates a directory in the image's root file system.
     ///
-    /// @param mode such as `rwxr-xr-x`; a leading `t` adds the sticky bit
+    /// @param mode the permissions, such as `rwxr-xr-x`; a leading `t` adds the sticky bit
     record Directory(String at, String mode) implements PackageStep {}
 
-    /// Gives a file or directory to a user and the group with the same number; does nothing unless root builds the
-    /// image.
+    /// Sets both the UID and the GID of a file or directory to `id`; does nothing unless root builds the image.
     record Owner(String at, int id) implements PackageStep {}
 
-    /// Writes a text file.
+    /// Writes a text file at the path `at`, and creates missing parent directories.
     record Text(String at, String content) implements PackageStep {}
 
-    /// Appends a line to a text file.
+    /// Appends a line to the existing text file at the path `at`.
     record Line(String at, String line) implements PackageStep {}
 
-    /// Writes all files of a directory into one file, in the order of their names.
+    /// Concatenates all files of the directory `from` into the file `to`, sorted by name.
     record Join(String from, String to) implements PackageStep {}
 
-    /// Writes an executable script from this program's resources.
+    /// Installs an executable script from Panal's resources at the path `at`.
     ///
-    /// @param name the name of the resource beside this class
+    /// @param name the name of the resource, relative to this class
     record Script(String at, String name) implements PackageStep {
         String text() throws IOException {
             try (InputStream text = Objects.requireNonNull(PackageStep.class.getResourceAsStream(name), name)) {
@@ -61,15 +61,15 @@ sealed interface PackageStep {
         }
     }
 
-    /// Copies the Java that runs this program.
+    /// Installs a copy of the Java runtime that runs Panal at the path `at`.
     ///
-    /// @param isWhole whether to include the compiler and all other tools
+    /// @param isWhole whether to include the compiler and all other JDK tools
     record Java(String at, boolean isWhole) implements PackageStep {}
 
-    /// Creates links to busybox for all of its applets.
+    /// Creates a symlink to busybox for each busybox applet.
     record Applets() implements PackageStep {}
 
-    /// Applies the change in a root directory.
+    /// Applies this step to the unpacked root file system at `root`.
     default void run(Path root) throws IOException {
         switch (this) {
             case Copy(String from, String to) -> copy(root.resolve(from), root.resolve(to));
@@ -145,6 +145,7 @@ sealed interface PackageStep {
         Files.setPosixFilePermissions(at, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
+    /// Copies the running JDK to `at`, or builds a reduced runtime with jlink unless `isWhole`.
     private static void installJava(Path at, boolean isWhole) throws IOException {
         Path home = Path.of(System.getProperty("java.home"));
         Files.createDirectories(at.resolveSibling("."));
@@ -157,7 +158,7 @@ sealed interface PackageStep {
         }
         HostProgram.of(
                         home.resolve("bin/jlink").toString(),
-                        // It ends before the second compiler pays off.
+                        // jlink exits before the C2 JIT compiler pays off.
                         "-J-XX:TieredStopAtLevel=1",
                         "--add-modules",
                         "java.se,jdk.crypto.ec,jdk.unsupported,jdk.zipfs,jdk.localedata,jdk.jdwp.agent,jdk.management.agent,jdk.naming.dns",
@@ -169,7 +170,8 @@ sealed interface PackageStep {
                 .run();
     }
 
-    /// Copies a directory, with the files that its links lead to: Debian's JDK has its configuration in `/etc`.
+    /// Copies a directory, and replaces symlinks with the files that the links point to. Debian's JDK links to
+    /// configuration files in `/etc`.
     static void copyWithLinkedFiles(Path from, Path to) throws IOException {
         HostProgram.of("cp", "-a", from.toString(), to.toString()).run();
         try (Stream<Path> files = Files.walk(to)) {

@@ -15,27 +15,29 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Debian packages from the host's own apt, which resolves, downloads and verifies them. Nothing is installed.
+/// Resolves, downloads and verifies Debian packages with the host's apt, without installing anything.
 ///
-/// Apt gets the package list of an empty machine, so that it returns all dependencies.
+/// Apt is run with the dpkg status of an empty machine, so that the result includes all dependencies.
 final class Packages {
     private static final Pattern PRINT_URIS_LINE =
             Pattern.compile("'\\S+' (?<file>(?<name>[a-z0-9][a-z0-9+.-]*)_(?<version>[^_ ]+)_[a-z0-9]+\\.deb) ");
 
     private final Path directory;
 
-    /// @param directory where packages are kept; created if necessary
+    /// Prepares a private apt cache with an empty dpkg status file.
+    ///
+    /// @param directory the directory for downloaded packages; created if necessary
     Packages(Path directory) throws IOException {
         this.directory = directory.toAbsolutePath();
         Files.createDirectories(this.directory.resolve("archives/partial"));
         Files.createDirectories(this.directory.resolve("none/partial"));
-        // A new time of this file would make apt drop its cache.
+        // Do not truncate the file: a new modification time would invalidate apt's cache.
         Files.write(this.directory.resolve("status"), new byte[0], StandardOpenOption.CREATE);
     }
 
-    /// A package's file.
+    /// A Debian package's name and version, with the path of the `.deb` file.
     record Archive(String name, String version, Path file) {
-        /// The version without epoch and Debian's revision.
+        /// Returns the package's upstream version, without the epoch and the Debian revision.
         String upstream() {
             String plain = version.substring(version.indexOf(':') + 1);
             int revision = plain.lastIndexOf('-');
@@ -52,7 +54,8 @@ final class Packages {
         }
     }
 
-    /// The processor that these packages are for. It is another than this host's if `APT_CONFIG` says so.
+    /// Returns the CPU architecture of the packages, such as `amd64`. `APT_CONFIG` can select another architecture
+    /// than the host's.
     static String architecture(List<Archive> archives) {
         return archives.stream()
                 .map(one -> one.file.toString().replaceFirst(".*_([a-z0-9]+)\\.deb", "$1"))
@@ -61,9 +64,10 @@ final class Packages {
                 .orElseGet(() -> Platform.ofHost().architecture());
     }
 
-    /// Downloads packages with all dependencies, and returns them sorted by file name.
+    /// Downloads a recipe's packages with all dependencies, and returns the packages to unpack, sorted by file
+    /// name.
     ///
-    /// @throws IOException if apt fails, with its output
+    /// @throws IOException if apt fails; the message contains apt's output
     List<Archive> fetch(Recipe recipe, Consumer<String> progress) throws IOException {
         progress.accept("asking apt for the dependencies of %s".formatted(recipe.mainPackage()));
         List<Archive> all = resolve(recipe, progress);
@@ -76,6 +80,7 @@ final class Packages {
         return all.stream().filter(one -> !recipe.leftOut().contains(one.name)).toList();
     }
 
+    /// Lists a recipe's packages with all dependencies, and retries once after `apt-get update`.
     private List<Archive> resolve(Recipe recipe, Consumer<String> progress) throws IOException {
         try {
             return listWithDependencies(recipe);

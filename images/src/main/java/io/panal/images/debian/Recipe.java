@@ -4,15 +4,15 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 
-/// How to build an image from packages.
+/// Describes how to build an image from Debian packages.
 ///
 /// @param name the name of the image
-/// @param mainPackage the package that gives the image its version
-/// @param others further packages that the program needs; dependencies are added automatically
-/// @param leftOut dependencies that only the installation needs
-/// @param steps after unpacking
-/// @param run how containers start
-/// @param version if it does not come from a package, as for Java; empty for the main package's version
+/// @param mainPackage the package that determines the image's version
+/// @param others the further packages that the program needs; dependencies are added automatically
+/// @param leftOut the dependencies to omit, because only the installation needs these packages
+/// @param steps the changes to apply after unpacking
+/// @param run the default settings for containers
+/// @param version the image's version if no package determines the version, as for Java; otherwise empty
 record Recipe(
         String name,
         String mainPackage,
@@ -27,7 +27,7 @@ record Recipe(
         steps = List.copyOf(steps);
     }
 
-    /// The whole recipe as text, including its scripts, to detect changes.
+    /// Returns the whole recipe as a string, including the scripts' content, as the input of the cache key.
     String text() throws IOException {
         StringBuilder text = new StringBuilder(toString());
         for (PackageStep step : steps) {
@@ -38,7 +38,7 @@ record Recipe(
         return text.toString();
     }
 
-    /// A recipe for one package.
+    /// Creates a recipe whose image has the version of the main package.
     Recipe(
             String name,
             String mainPackage,
@@ -49,10 +49,13 @@ record Recipe(
         this(name, mainPackage, others, leftOut, steps, run, "");
     }
 
-    /// @param volumes paths whose files outlive the container
-    /// @param environment `%s` in a value stands for the package's upstream version, `%2$s` for its first number
-    /// @param ports such as `80/tcp`
-    /// @param stopSignal empty for the default
+    /// The default container settings that are written to the image's configuration.
+    ///
+    /// @param environment the environment variables; `%s` in a value stands for the package's upstream version,
+    ///     `%2$s` for the major version
+    /// @param ports the exposed ports, such as `80/tcp`
+    /// @param volumes the paths whose files outlive the container
+    /// @param stopSignal the signal that stops the container; empty for the default
     record Run(
             List<String> entrypoint,
             List<String> command,

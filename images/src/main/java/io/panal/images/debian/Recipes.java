@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The recipes of all images that Panal can build.
+/// Defines the recipes of the images that Panal can build from Debian's packages.
 final class Recipes {
     static final String PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-    /// A shell, its tools, and the users and libraries that all Debian packages need.
+    /// The packages that provide a shell, basic tools, and the users and libraries that all Debian packages need.
     static final List<String> BASE_PACKAGES = List.of(
             "base-files",
             "base-passwd",
@@ -24,10 +24,10 @@ final class Recipes {
             "hostname",
             "libc-bin");
 
-    /// Packages that only dpkg and its scripts need.
+    /// The packages that are omitted from images, because only dpkg and maintainer scripts need these packages.
     static final List<String> INSTALL_ONLY_PACKAGES = List.of("dpkg", "debconf", "libdebconfclient0");
 
-    /// What the scripts of the base packages would do.
+    /// The steps that replace the maintainer scripts of the base packages.
     static final List<PackageStep> BASE_STEPS = List.of(
             new PackageStep.Copy("usr/share/base-passwd/passwd.master", "etc/passwd"),
             new PackageStep.Copy("usr/share/base-passwd/group.master", "etc/group"),
@@ -49,10 +49,10 @@ final class Recipes {
 
     private Recipes() {}
 
-    /// The recipe for a public image.
+    /// Returns the recipe that substitutes for an image of Docker Hub, if any.
     ///
-    /// @param path such as `library/nginx`
-    /// @param tag decides between the two Java images
+    /// @param path the repository's path, such as `library/nginx`
+    /// @param tag the image's tag, which only selects between the JDK and the JRE image
     static Optional<Recipe> find(String path, String tag) {
         return switch (path) {
             case "library/nginx" -> Optional.of(nginx());
@@ -70,15 +70,17 @@ final class Recipes {
         };
     }
 
-    /// A shell and its tools, without apt: if no registry answers, there is probably no package server either.
+    /// Returns the recipe of a Debian image with a shell and basic tools. The image lacks apt: if no registry is
+    /// reachable, a package server probably is not either.
     private static Recipe debian() {
         Run run = new Run(List.of(), List.of("bash"), Map.of("PATH", PATH), List.of(), List.of(), "");
         return new Recipe("debian", "base-files", BASE_PACKAGES, INSTALL_ONLY_PACKAGES, BASE_STEPS, run);
     }
 
-    /// A host for machines. Its authorities are Debian's, never those of the host that builds it.
+    /// Returns the recipe of a Debian system that can host Panal's local machines. The trusted CAs are Debian's,
+    /// never the CAs of the building host.
     ///
-    /// @param packages include ca-certificates, iptables, less, nano and vim-tiny
+    /// @param packages the packages to add, which must include ca-certificates, iptables, less, nano and vim-tiny
     static Recipe system(List<String> packages) {
         List<PackageStep> steps = new ArrayList<>(BASE_STEPS);
         steps.addAll(List.of(
@@ -101,7 +103,8 @@ final class Recipes {
         return new Recipe("system", "base-files", others, INSTALL_ONLY_PACKAGES, steps, run);
     }
 
-    /// The program of the public image `registry:2`, with both of its names.
+    /// Returns the recipe that substitutes for the public image `registry:2`. The program is available as both
+    /// `registry` and `docker-registry`.
     private static Recipe registry() {
         List<PackageStep> steps = new ArrayList<>(BASE_STEPS);
         steps.addAll(List.of(
@@ -148,8 +151,8 @@ final class Recipes {
                 new PackageStep.Directory("var/lib/postgresql/data", "rwxrwxrwx"),
                 new PackageStep.Owner("var/lib/postgresql/data", 999),
                 new PackageStep.Directory("run/postgresql", "trwxrwxrwx"),
-                // The compiler for queries is almost half of the image, which every node unpacks. PostgreSQL
-                // interprets its queries if it finds none.
+                // The JIT compiler for queries is almost half of the image, which every node unpacks. Without the
+                // compiler, PostgreSQL interprets queries.
                 new PackageStep.Remove("usr/lib/postgresql/*/lib/{llvmjit*,bitcode}"),
                 new PackageStep.Remove("usr/lib/*/{libLLVM*,libz3*}"),
                 new PackageStep.Script("usr/local/bin/docker-entrypoint.sh", "postgres.sh")));
@@ -171,7 +174,9 @@ final class Recipes {
         return new Recipe("postgres", "postgresql", others, INSTALL_ONLY_PACKAGES, steps, run);
     }
 
-    /// The Java that runs this program.
+    /// Returns the recipe that substitutes for `eclipse-temurin` with the Java runtime that runs Panal.
+    ///
+    /// @param isWhole whether to include the whole JDK instead of a JRE
     private static Recipe java(boolean isWhole) {
         String version = System.getProperty("java.version");
         List<PackageStep> steps = new ArrayList<>(BASE_STEPS);
@@ -190,8 +195,10 @@ final class Recipes {
         return new Recipe(name, "base-files", others, INSTALL_ONLY_PACKAGES, steps, run, version);
     }
 
-    /// Debian's nginx with its welcome page. Logs, port, signal and the site's file, `conf.d/default.conf`, are the
-    /// same as in the official image, because users replace that file.
+    /// Returns the recipe of Debian's nginx with the welcome page.
+    ///
+    /// The logs, the port, the stop signal and the site's file `conf.d/default.conf` match the official image,
+    /// because users replace that file.
     static Recipe nginx() {
         List<String> others = new ArrayList<>(BASE_PACKAGES);
         others.add("curl");
@@ -220,7 +227,7 @@ final class Recipes {
         return new Recipe("nginx", "nginx", others, INSTALL_ONLY_PACKAGES, steps, run);
     }
 
-    /// One static program with all its names.
+    /// Returns the recipe of an image with the static busybox executable and a symlink for each applet.
     static Recipe busybox() {
         List<PackageStep> steps = List.of(
                 new PackageStep.Applets(),

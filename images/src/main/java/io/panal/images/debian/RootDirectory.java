@@ -15,9 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// A root file system unpacked from packages, with the changes that their scripts would make.
+/// Assembles an image's root file system from Debian packages, and emulates the changes of the maintainer scripts.
 ///
-/// The scripts themselves are not executed, because they would need the packages' programs to run inside.
+/// The scripts are not executed, because that would require running the packages' programs inside the new root.
 final class RootDirectory {
     private static final List<String> USR_MERGED_DIRECTORIES = List.of("bin", "sbin", "lib", "lib64");
     private static final List<String> EXCLUDED_DIRECTORIES =
@@ -29,14 +29,14 @@ final class RootDirectory {
         this.root = root;
     }
 
-    /// Unpacks into a directory, which it creates.
+    /// Creates the directory `root` with a merged `/usr`, and extracts the packages there.
     static RootDirectory unpack(List<Archive> archives, Path root) throws IOException {
         for (String name : USR_MERGED_DIRECTORIES) {
             Files.createDirectories(root.resolve("usr").resolve(name));
             Files.createSymbolicLink(root.resolve(name), Path.of("usr/" + name));
         }
-        // Decompressing takes the time, so all cores do it. The files are written in order, so that equal packages
-        // give equal images.
+        // Decompression dominates the time, so all cores are used. The files are extracted in order, so that equal
+        // packages give equal images.
         Path tars = Files.createTempDirectory(root.resolveSibling("."), "tars");
         List<Parallel.Job> jobs = new ArrayList<>();
         for (Archive archive : archives) {
@@ -66,8 +66,7 @@ final class RootDirectory {
         return new RootDirectory(root);
     }
 
-    /// Applies the steps, creates the dynamic loader's cache if this user may, and removes documentation and
-    /// similar files.
+    /// Applies the steps, runs `ldconfig` if this process is root, and removes documentation and similar files.
     void configure(List<PackageStep> steps) throws IOException {
         for (PackageStep step : steps) {
             step.run(root);
@@ -81,7 +80,7 @@ final class RootDirectory {
         keepCopyrightsOnly();
     }
 
-    /// Removes the files and directories whose paths match.
+    /// Removes the files and directories whose paths, relative to `root`, match `glob`.
     static void remove(Path root, String glob) throws IOException {
         PathMatcher matcher = root.getFileSystem().getPathMatcher("glob:" + glob);
         try (Stream<Path> files = Files.walk(root)) {
@@ -92,13 +91,14 @@ final class RootDirectory {
         }
     }
 
-    /// The latest modification time of the packages' files, in seconds since 1970.
+    /// Returns the latest modification time of the unpacked files, in seconds since 1970.
     long latestModificationSeconds() throws IOException {
         LatestModificationVisitor newest = new LatestModificationVisitor();
         Files.walkFileTree(root, newest);
         return newest.seconds;
     }
 
+    /// Finds the latest modification time of the regular files in a directory tree.
     private static final class LatestModificationVisitor extends SimpleFileVisitor<Path> {
         private long seconds;
 
@@ -111,7 +111,9 @@ final class RootDirectory {
         }
     }
 
-    /// Writes everything as a tar stream, with sorted names and no time later than `newest`.
+    /// Streams the root file system to `reader` as a reproducible tar archive, sorted by name.
+    ///
+    /// @param newest the time, in seconds since 1970, to which later modification times are clamped
     void pack(long newest, HostProgram.Reader reader) throws IOException {
         List<String> words = new ArrayList<>(List.of(
                 "tar", "-c", "--format=gnu", "--sort=name", "--numeric-owner", "--mtime=@" + newest, "--clamp-mtime"));

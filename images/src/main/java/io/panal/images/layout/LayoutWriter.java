@@ -21,21 +21,24 @@ import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Writes one image into an empty directory: first its layer, then its configuration, then manifest and index.
+/// Writes a single-layer image as an OCI image layout into an empty directory: first the layer, then the
+/// configuration, then the manifest and the index.
 public final class LayoutWriter {
     private final Path directory;
 
+    /// Creates a writer for an OCI image layout in `directory`, and creates the directory for blobs.
     public LayoutWriter(Path directory) throws IOException {
         this.directory = directory;
         Files.createDirectories(directory.resolve("blobs/sha256"));
     }
 
-    /// A written layer.
+    /// Identifies a layer that has been written to the layout.
     ///
-    /// @param diffId digest of the uncompressed tar
+    /// @param blob the descriptor of the compressed layer
+    /// @param diffId the digest of the uncompressed tar
     public record Layer(Descriptor blob, Digest diffId) {}
 
-    /// Compresses a tar stream with gzip; equal tars give equal layers.
+    /// Compresses a tar stream with gzip, and stores the result as a layer blob. Equal tars give equal layers.
     public Layer writeLayer(InputStream tar) throws IOException {
         Path draft = Files.createTempFile(directory, "layer", "");
         MessageDigest plain = Hashes.sha256();
@@ -50,7 +53,8 @@ public final class LayoutWriter {
         return new Layer(blob, Digest.fromSha256Hash(plain.digest()));
     }
 
-    /// These images stay on their host, so fast compression matters more than a tenth of the size.
+    /// Compresses with gzip's fastest level. The built images stay on the host, so speed matters more than a tenth
+    /// of the size.
     private static final class QuickGzip extends GZIPOutputStream {
         QuickGzip(OutputStream out) throws IOException {
             super(out, 1 << 16);
@@ -58,7 +62,7 @@ public final class LayoutWriter {
         }
     }
 
-    /// Writes configuration, manifest and index.
+    /// Completes the image by writing the configuration, the manifest and the index.
     ///
     /// @param config the fields of the OCI image configuration; `rootfs` is added
     /// @param annotations the annotations of the manifest

@@ -9,13 +9,13 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// A directory with one image.
+/// Gives read access to one image in a directory with the OCI image layout.
 ///
-/// @param manifest the image's manifest, not the directory's index
+/// @param manifest the descriptor of the image's manifest, not of the directory's index
 public record OciLayout(Path directory, Descriptor manifest) implements ContentSource {
-    /// Opens a directory written by [LayoutWriter] or another program. If it has several images, this is the first.
+    /// Opens the first image of an OCI image layout that [LayoutWriter] or another program has written.
     ///
-    /// @throws IOException if the directory has another format
+    /// @throws IOException if the directory has another format or contains no image
     public static OciLayout open(Path directory) throws IOException {
         byte[] index = Files.readAllBytes(directory.resolve("index.json"));
         if (Manifest.parse(index, "") instanceof Manifest.Index all
@@ -25,7 +25,7 @@ public record OciLayout(Path directory, Descriptor manifest) implements ContentS
         throw new IOException("no image in " + directory);
     }
 
-    /// The image's parts.
+    /// Reads the image's manifest, which lists the configuration and the layers.
     public Manifest.Image image() throws IOException {
         byte[] bytes = Files.readAllBytes(blobPath(directory, manifest.digest()));
         if (Manifest.parse(bytes, manifest.mediaType()) instanceof Manifest.Image image) {

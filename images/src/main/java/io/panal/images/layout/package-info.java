@@ -1,6 +1,6 @@
-/// Images in directories, in the format of the OCI image layout specification 1.1.
+/// Reads and writes images in directories, in the format of the OCI image layout specification 1.1.
 ///
-/// **Invariant:** the name of a file in `blobs` is the digest of its content; the index is written last.
+/// **Invariant:** the name of a file in `blobs` is the digest of the file's content; the index is written last.
 @NullMarked
 package io.panal.images.layout;
 

@@ -2,7 +2,7 @@ package io.panal.images.manifest;
 
 import java.util.Arrays;
 
-/// A few immutable bytes, equal if their content is equal.
+/// A small immutable byte array that is compared by content.
 public final class Bytes {
     private final byte[] content;
 
@@ -10,12 +10,12 @@ public final class Bytes {
         this.content = content;
     }
 
-    /// A copy of the bytes.
+    /// Creates an immutable value from a defensive copy of `content`.
     public static Bytes copyOf(byte[] content) {
         return new Bytes(content.clone());
     }
 
-    /// A copy of the content.
+    /// Returns the content as a new array that the caller may modify.
     public byte[] toArray() {
         return content.clone();
     }

@@ -9,10 +9,12 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Reads an image's configuration as Docker does, which accepts `RootFS` for `rootfs`.
+/// Parses an image's JSON configuration with case-insensitive field names, like Docker, which accepts `RootFS` for
+/// `rootfs`.
 ///
 /// Source of the names: opencontainers/image-spec, `config.md`; moby's `image/image.go` for the others.
 public final class ConfigurationDocument {
+    /// The maximum size of an image's JSON configuration.
     public static final int LARGEST_BYTES = 1 << 20;
 
     private static final String ROOT_OBJECT = "";
@@ -34,7 +36,7 @@ public final class ConfigurationDocument {
             "Volumes",
             "WorkingDir");
 
-    /// The field names of each object, by the object's name in lower case.
+    /// The canonical field names of each JSON object of the configuration, by the object's name in lower case.
     private static final Map<String, List<String>> FIELDS_BY_OBJECT = Map.of(
             ROOT_OBJECT,
             List.of(
@@ -63,14 +65,16 @@ public final class ConfigurationDocument {
             "rootfs",
             List.of("diff_ids", "type"));
 
-    /// The kernel's overlay file system stacks no more (`OVL_MAX_STACK`), so such an image could never run.
+    /// The maximum number of layers in an image. The kernel's overlay file system stacks no more
+    /// (`OVL_MAX_STACK`), so a deeper image could never run.
     public static final int LAYERS_MAX = 500;
 
     private ConfigurationDocument() {}
 
-    /// The document with the specification's field names.
+    /// Parses an image's configuration, and normalizes the field names to the specification's spelling.
     ///
-    /// @throws tools.jackson.core.JacksonException if it is not JSON, is too large, or names more than 500 layers
+    /// @throws tools.jackson.core.JacksonException if the document is not JSON, is too large, or names more than
+    ///     500 layers
     public static JsonNode read(byte[] json) {
         JsonNode document = normalizeFieldNames(ROOT_OBJECT, LimitedJson.read("the image's configuration", json, LARGEST_BYTES));
         if (document.path("rootfs").path("diff_ids").size() > LAYERS_MAX) {

@@ -8,11 +8,12 @@ import java.util.Map;
 import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 
-/// A reference to content: its type, digest and size.
+/// An OCI content descriptor: the media type, digest and size of a blob or manifest.
 ///
-/// @param size in bytes
-/// @param platform the platform, only in an index
-/// @param isForeign stored outside of registries (it has `urls`), so it is neither pulled nor pushed
+/// @param size the size in bytes
+/// @param platform the image's platform; present only in an index
+/// @param isForeign whether the content is stored outside of registries (the descriptor has `urls`), and is
+///     therefore neither pulled nor pushed
 public record Descriptor(
         String mediaType,
         Digest digest,
@@ -24,12 +25,12 @@ public record Descriptor(
         annotations = Map.copyOf(annotations);
     }
 
-    /// A reference without a platform.
+    /// Creates a descriptor without a platform or annotations.
     public Descriptor(String mediaType, Digest digest, long size) {
         this(mediaType, digest, size, Optional.empty(), false, Map.of());
     }
 
-    /// A reference to these bytes.
+    /// Creates a descriptor with the digest and the size of `bytes`.
     public static Descriptor of(String mediaType, byte[] bytes) {
         return new Descriptor(mediaType, Digest.of(bytes), bytes.length);
     }

@@ -5,14 +5,18 @@ import tools.jackson.core.exc.StreamConstraintsException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Reads a stranger's JSON. A value of two bytes becomes objects of a hundred, so their number is limited too.
+/// Parses untrusted JSON with limits on the size and the number of tokens. A value of two bytes can become a
+/// hundred bytes of objects, so the size limit alone is not enough.
 public final class LimitedJson {
-    /// Names and brackets count too; enough for an image that exposes 30,000 ports.
+    /// Limits the JSON tokens of a document, including field names and brackets. The limit is enough for an image
+    /// that exposes 30,000 ports.
     private static final int TOKENS_MAX = 100_000;
 
     private LimitedJson() {}
 
-    /// @param documentName names the document in the message
+    /// Parses an untrusted JSON document into a tree, after checking the size and the number of tokens.
+    ///
+    /// @param documentName the name of the document in error messages
     /// @throws StreamConstraintsException if the document is too large, with a message for users
     public static JsonNode read(String documentName, byte[] json, int bytesMax) {
         if (json.length > bytesMax) {

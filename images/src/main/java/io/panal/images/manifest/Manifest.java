@@ -9,24 +9,26 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.core.exc.StreamConstraintsException;
 import tools.jackson.databind.JsonNode;
 
-/// The target of a tag: one image, or an index of images for several platforms.
+/// A parsed OCI or Docker manifest, which a tag refers to: either one image, or an index of images for several
+/// platforms.
 public sealed interface Manifest {
-    /// Larger manifests are refused, as in other registries.
+    /// The maximum size of a manifest, as in other registries.
     int LARGEST_BYTES = 4 << 20;
 
-    /// The original bytes, whose digest names the manifest.
+    /// Returns the manifest's original bytes, whose digest identifies the manifest.
     Bytes bytes();
 
-    /// Its type, digest and size.
+    /// Returns the media type, digest and size of this manifest.
     Descriptor descriptor();
 
-    /// The manifest to which it is attached (OCI `subject`), if any.
+    /// Returns the manifest to which this manifest is attached (OCI `subject`), if any.
     Optional<Descriptor> subject();
 
-    /// The type of the attachment; empty if it does not say.
+    /// Returns the OCI `artifactType`, which for an image defaults to the configuration's media type; empty if an
+    /// index declares none.
     String artifactType();
 
-    /// One image (or artifact): its configuration, and its layers from bottom to top.
+    /// The manifest of one image or artifact: the configuration, and the layers from bottom to top.
     record Image(
             Bytes bytes,
             Descriptor descriptor,
@@ -40,7 +42,7 @@ public sealed interface Manifest {
         }
     }
 
-    /// Images by platform.
+    /// An OCI image index or Docker manifest list, which names a manifest for each platform.
     record Index(
             Bytes bytes,
             Descriptor descriptor,
@@ -52,16 +54,18 @@ public sealed interface Manifest {
             manifests = List.copyOf(manifests);
         }
 
-        /// The image that fits the platform best.
+        /// Returns the manifest that best fits the requested platform; empty if the platform can run none of
+        /// the images.
         public Optional<Descriptor> bestMatch(Platform requested) {
             return requested.best(manifests, Descriptor::platform);
         }
     }
 
-    /// Reads a manifest. Its own `mediaType` takes precedence over the header's.
+    /// Parses a manifest or an index. The document's own `mediaType` takes precedence over `contentType`.
     ///
-    /// @param contentType the content type of the response or request that contained it; empty if there was none
-    /// @throws IOException if it is not a supported manifest
+    /// @param contentType the `Content-Type` of the response or request that contained the manifest; empty if
+    ///     unknown
+    /// @throws IOException if the bytes are not a supported manifest
     static Manifest parse(byte[] bytes, String contentType) throws IOException {
         JsonNode json = parseJsonObject(bytes);
         String inner = json.path("mediaType").asString("");

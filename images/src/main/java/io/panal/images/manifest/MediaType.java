@@ -2,7 +2,7 @@ package io.panal.images.manifest;
 
 import java.util.List;
 
-/// The media types of image registries.
+/// Lists the OCI and Docker media types of manifests, image configurations and layers.
 public final class MediaType {
     public static final String OCI_MANIFEST = "application/vnd.oci.image.manifest.v1+json";
     public static final String OCI_INDEX = "application/vnd.oci.image.index.v1+json";
@@ -15,17 +15,17 @@ public final class MediaType {
     public static final String DOCKER_CONFIG = "application/vnd.docker.container.image.v1+json";
     public static final String DOCKER_LAYER_GZIP = "application/vnd.docker.image.rootfs.diff.tar.gzip";
 
-    /// The types that a client accepts if it can read every manifest.
+    /// The media types of all supported manifests and indexes, as a client lists in the `Accept` header.
     public static final List<String> MANIFESTS = List.of(OCI_INDEX, DOCKER_LIST, OCI_MANIFEST, DOCKER_MANIFEST);
 
     private MediaType() {}
 
-    /// Whether it is an index of manifests for several platforms.
+    /// Returns whether the media type denotes a multi-platform index: an OCI index or a Docker manifest list.
     public static boolean isIndex(String mediaType) {
         return mediaType.equals(OCI_INDEX) || mediaType.equals(DOCKER_LIST);
     }
 
-    /// Whether it is the manifest of one image.
+    /// Returns whether the media type denotes the OCI or Docker manifest of a single image.
     public static boolean isManifest(String mediaType) {
         return mediaType.equals(OCI_MANIFEST) || mediaType.equals(DOCKER_MANIFEST);
     }

@@ -8,11 +8,12 @@ import java.util.function.Function;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// The platform for which a program was built, with Go's names: `linux`, `amd64`, `v8`.
+/// The operating system and CPU architecture for which an image was built, with Go's names: `linux`, `amd64`,
+/// `v8`.
 ///
-/// @param variant empty if the architecture has none
+/// @param variant the CPU variant; empty if the architecture has none
 public record Platform(String os, String architecture, String variant) {
-    /// The platform of this host.
+    /// Returns the platform of this host, such as `linux/amd64`.
     public static Platform ofHost() {
         String java = System.getProperty("os.arch").toLowerCase(Locale.ROOT);
         return switch (java) {
@@ -23,7 +24,7 @@ public record Platform(String os, String architecture, String variant) {
         };
     }
 
-    /// Reads the platform of an image's configuration.
+    /// Reads the platform from an image's JSON configuration; missing fields become empty strings.
     public static Platform of(JsonNode document) {
         return new Platform(
                 document.path("os").asString(""),
@@ -31,7 +32,7 @@ public record Platform(String os, String architecture, String variant) {
                 document.path("variant").asString(""));
     }
 
-    /// Writes the platform into an image's configuration, or an entry of an index.
+    /// Writes this platform's fields into an image's JSON configuration, or into an entry of an index.
     public void writeTo(ObjectNode document) {
         document.put("architecture", architecture).put("os", os).remove("variant");
         if (!variant.isEmpty()) {
@@ -39,9 +40,9 @@ public record Platform(String os, String architecture, String variant) {
         }
     }
 
-    /// Whether this platform can run programs built for the other one.
+    /// Returns whether this platform can run programs that were built for the platform `built`.
     ///
-    /// A missing variant fits any; a processor also runs programs for older variants.
+    /// A missing variant matches any variant, and a CPU also runs programs for older variants.
     public boolean canRun(Platform built) {
         if (!os.equals(built.os) || !architecture.equals(built.architecture)) {
             return false;
@@ -49,7 +50,8 @@ public record Platform(String os, String architecture, String variant) {
         return variant.isEmpty() || built.variant.compareTo(variant) <= 0;
     }
 
-    /// The first of the candidates that fit best: those with the newest variant that is not newer than this one.
+    /// Returns the runnable candidate with the newest CPU variant that is not newer than this platform's variant.
+    /// The first candidate wins a tie.
     public <T> Optional<T> best(List<T> candidates, Function<T, Optional<Platform>> platform) {
         Comparator<String> newest = Comparator.<String, Boolean>comparing(offered -> offered.compareTo(variant) <= 0)
                 .thenComparing(offered -> offered.compareTo(variant) <= 0 ? offered : "");

@@ -1,6 +1,6 @@
-/// The parts of an image: descriptors, manifests and indexes of OCI and of Docker's schema 2.
+/// Models the parts of an image: descriptors, manifests and indexes of OCI and of Docker's schema 2.
 ///
-/// **Invariant:** a manifest keeps its original bytes; nothing is written again from parsed fields.
+/// **Invariant:** a manifest keeps the original bytes, and is never serialized again from parsed fields.
 @NullMarked
 package io.panal.images.manifest;
 

@@ -9,9 +9,9 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// Images built from Debian's packages, with the names of the public registry.
+/// Provides images built from Debian's packages as substitutes for Docker Hub's images of the same name.
 ///
-/// @param cache the directory where they are kept
+/// @param cache the directory for the built images
 public record DebianSubstitutes(Path cache) implements Substitutes {
     private static final String DESCRIPTION_ANNOTATION = "org.opencontainers.image.description";
 

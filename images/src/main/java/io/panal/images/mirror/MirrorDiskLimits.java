@@ -4,17 +4,19 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// How much a mirror may download. Its clients get larger images from the registry itself.
+/// Limits the disk space that a mirror uses for downloads. Clients pull larger images directly from the public
+/// registry.
 ///
 /// @param disk a directory on the mirror's disk
-/// @param imageBytesMax maximum size of one image, as its registry states it
-/// @param freeBytesMin free space that must be left on the disk
+/// @param imageBytesMax the maximum size of one image, as the registry declares the size
+/// @param freeBytesMin the free space that must be left on the disk
 public record MirrorDiskLimits(Path disk, long imageBytesMax, long freeBytesMin) {
-    /// 20 GiB for an image, and 2 GiB that stay free.
+    /// Returns the default limits for a disk: at most 20 GiB for an image, and 2 GiB that must stay free.
     public static MirrorDiskLimits defaultsFor(Path disk) {
         return new MirrorDiskLimits(disk, 20L << 30, 2L << 30);
     }
 
+    /// Throws if an image of `bytes` is too large for the mirror, or would leave too little free disk space.
     void requireSpace(long bytes) throws IOException {
         if (bytes > imageBytesMax) {
             throw new IOException(

@@ -22,11 +22,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// The public registry's images for a mirror: from the registry or, if it does not answer, built from Debian's
-/// packages by [DebianImages].
+/// Fills a mirror with images of the public registry (Docker Hub). If the registry is unreachable, builds
+/// substitutes from Debian's packages with [DebianImages].
 public final class PublicImages implements Upstream {
     private static final System.Logger LOG = System.getLogger(PublicImages.class.getName());
-    /// For this time, a tag is not requested again, and a registry that did not answer is not tried.
+    /// The time for which a resolved tag is cached, and for which an unreachable public registry is not retried.
     private static final Duration CACHE_VALIDITY = Duration.ofMinutes(1);
 
     private final RegistryClient client;
@@ -36,9 +36,13 @@ public final class PublicImages implements Upstream {
     private final Map<String, CachedTag> tagCache = new ConcurrentHashMap<>();
     private volatile Instant skipRegistryUntil = Instant.MIN;
 
+    /// The digest that a tag had in the public registry, and the time at which this cache entry expires.
     private record CachedTag(Optional<Digest> digest, Instant until) {}
 
+    /// Creates the upstream source for a mirror of Docker Hub.
+    ///
     /// @param cache the directory for images built from packages
+    /// @param diskLimits the limits for downloads
     public PublicImages(RegistryClient client, Path cache, MirrorDiskLimits diskLimits, InstantSource clock) {
         this.diskLimits = diskLimits;
         this.client = client;
@@ -76,6 +80,8 @@ public final class PublicImages implements Upstream {
         }
     }
 
+    /// Copies an image from the public registry to the mirror, unless the tag still has the previous digest.
+    /// Returns the tag's current digest.
     private Optional<Digest> copy(Reference publicName, Reference mirrorName, Optional<Digest> previousDigest) throws IOException {
         Repository repository = client.repository(publicName, RegistryCredentials.anonymous(), Access.PULL);
         Optional<Digest> currentDigest = repository.resolve(publicName.selector()).map(Descriptor::digest);

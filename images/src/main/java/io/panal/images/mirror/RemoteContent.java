@@ -13,7 +13,7 @@ import java.io.InputStream;
 import java.util.HashMap;
 import java.util.Map;
 
-/// An image of another registry as a source of content. It is copied directly, without storing it in between.
+/// Streams an image's content from another registry, so that the image can be copied without intermediate storage.
 ///
 /// @param target the manifest or index of the tag
 /// @param manifests the manifests, by digest
@@ -41,7 +41,8 @@ record RemoteContent(
         return new RemoteContent(repository, top.descriptor(), manifests, blobs);
     }
 
-    /// The size that the registry states; more is not read.
+    /// Returns the total size of the image's blobs, as the registry declares the sizes. No more than this size is
+    /// read.
     long sizeBytes() {
         return blobs.values().stream().mapToLong(Descriptor::size).sum();
     }

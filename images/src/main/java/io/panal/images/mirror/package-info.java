@@ -1,6 +1,6 @@
-/// A mirror of the public registry, which can also build some of its images.
+/// Implements a mirror of the public registry (Docker Hub), which can also build substitutes for some images.
 ///
-/// **Invariant:** when the registry answers, its images take precedence over built ones.
+/// **Invariant:** when the public registry responds, the registry's images take precedence over built images.
 @NullMarked
 package io.panal.images.mirror;
 

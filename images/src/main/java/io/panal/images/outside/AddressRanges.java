@@ -4,11 +4,11 @@ import java.math.BigInteger;
 import java.net.InetAddress;
 import java.util.Optional;
 
-/// Reads IP addresses and their ranges, without asking a name server.
+/// Parses literal IP addresses and matches CIDR ranges, without any DNS lookup.
 public final class AddressRanges {
     private AddressRanges() {}
 
-    /// Empty for a name. An IPv6 address may have brackets.
+    /// Parses a literal IP address; returns empty for a host name. An IPv6 address may have brackets.
     public static Optional<InetAddress> address(String host) {
         try {
             return Optional.of(InetAddress.ofLiteral(host));
@@ -17,13 +17,15 @@ public final class AddressRanges {
         }
     }
 
-    /// Whether it is `localhost` or a loopback address.
+    /// Returns whether `host` is `localhost` or a literal loopback address.
     public static boolean isThisHost(String host) {
         return host.equalsIgnoreCase("localhost")
                 || address(host).filter(InetAddress::isLoopbackAddress).isPresent();
     }
 
-    /// @param range such as `10.0.0.0/8`; any other text contains no address
+    /// Returns whether an IP address lies within a CIDR range.
+    ///
+    /// @param range a range such as `10.0.0.0/8`; any other string matches no address
     public static boolean contains(String range, InetAddress address) {
         if (!range.matches("[^/]+/\\d{1,3}")) {
             return false;

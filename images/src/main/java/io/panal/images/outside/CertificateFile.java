@@ -13,15 +13,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// A file with certificates or a key, at one moment: after any change of the file, it is another value.
+/// Identifies one version of a file with certificates or a key. Any change of the file gives an unequal value.
 ///
-/// @param version inode, size and time of the last change, which `cp -p` cannot set back
+/// @param version the file's inode, size and ctime, which `cp -p` cannot set back
 record CertificateFile(Path path, Map<String, Object> version) {
     CertificateFile {
         version = Map.copyOf(version);
     }
 
-    /// Empty unless the path leads to a regular file that this user can read.
+    /// Returns the current version of the file at `path`; empty unless the path leads to a readable regular file.
     static Optional<CertificateFile> at(Path path) {
         try {
             Map<String, Object> version = Files.readAttributes(path, "unix:isRegularFile,dev,ino,size,ctime");
@@ -33,6 +33,7 @@ record CertificateFile(Path path, Map<String, Object> version) {
         }
     }
 
+    /// Returns the readable regular files among `paths`, without duplicates that are links to the same inode.
     static List<CertificateFile> distinct(List<Path> paths) {
         Map<Map<String, Object>, CertificateFile> files = new LinkedHashMap<>();
         for (Path path : paths) {
@@ -41,17 +42,18 @@ record CertificateFile(Path path, Map<String, Object> version) {
         return List.copyOf(files.values());
     }
 
-    /// The entries of a directory, by name; none if it is missing.
+    /// Returns the entries of a directory, sorted by name; empty if the directory is missing.
     static List<Path> list(Path directory) throws IOException {
         return Directories.listIfPresent(directory).stream().sorted().toList();
     }
 
-    /// Comments between the blocks may have any encoding.
+    /// Reads the file as ISO 8859-1, because comments between the PEM blocks may have any encoding.
     String text() throws IOException {
         return Files.readString(path, StandardCharsets.ISO_8859_1);
     }
 
-    /// Passes over what is no certificate, as Docker does: one bad entry must not cost a bundle's others.
+    /// Parses the CA certificates in the file, and skips invalid PEM blocks, as Docker does. One bad entry must
+    /// not invalidate the rest of a bundle.
     List<X509Certificate> readCaCertificates() throws IOException {
         List<X509Certificate> found = new ArrayList<>();
         for (String block : text().split("(?=-----BEGIN )", -1)) {

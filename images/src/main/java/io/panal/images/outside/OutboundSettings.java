@@ -5,10 +5,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The settings for connections to servers outside the swarm.
+/// Holds the HTTP proxies, trusted CAs and client certificates for connections to servers outside the swarm.
 public final class OutboundSettings {
     private static final Path DOCKER_CERTIFICATES_DIRECTORY = Path.of("/etc/docker/certs.d");
 
+    /// The process-wide settings, taken from the environment variables and the daemon's overrides.
     private static volatile OutboundSettings ofProcess = new OutboundSettings(System.getenv(), DOCKER_CERTIFICATES_DIRECTORY);
 
     static {
@@ -19,36 +20,40 @@ public final class OutboundSettings {
     private final Map<String, String> environment;
     private final Path certificates;
 
-    /// @param environment the variables, as in [System#getenv]
-    /// @param certificates has a directory for each registry with certificates of its own
+    /// Creates settings from environment variables and a directory like `/etc/docker/certs.d`.
+    ///
+    /// @param environment the environment variables, as in [System#getenv]
+    /// @param certificates the directory with a subdirectory for each registry that has separate certificates
     public OutboundSettings(Map<String, String> environment, Path certificates) {
         this.environment = Map.copyOf(environment);
         this.certificates = certificates;
     }
 
-    /// The settings in this process's environment.
+    /// Returns the proxy and CA settings from this process's environment variables, including the changes of
+    /// [#override].
     public static OutboundSettings ofProcess() {
         return ofProcess;
     }
 
-    /// Settings without any proxy, for servers that this program has started itself.
+    /// Returns settings without any proxy, for connections to servers that Panal has started itself.
     public static OutboundSettings direct() {
         return new OutboundSettings(Map.of(), DOCKER_CERTIFICATES_DIRECTORY);
     }
 
-    /// Replaces variables of this process's environment, as dockerd does with its settings when it starts. Java
-    /// cannot change the real environment.
+    /// Overrides environment variables in the process-wide settings, as dockerd does with the configured values at
+    /// startup. Java cannot change the real environment.
     public static void override(Map<String, String> variables) {
         Map<String, String> environment = new HashMap<>(System.getenv());
         environment.putAll(variables);
         ofProcess = new OutboundSettings(environment, DOCKER_CERTIFICATES_DIRECTORY);
     }
 
+    /// Returns the HTTP proxies that the environment variables configure.
     public Proxies proxies() {
         return new Proxies(environment);
     }
 
-    /// The variables that make another program use the same proxies and the same authorities.
+    /// Returns the environment variables that make a child process use the same proxies and the same trusted CAs.
     public Map<String, String> variables() {
         Map<String, String> variables = new HashMap<>(proxies().variables());
         for (String name : List.of(SystemCas.FILE_VARIABLE, SystemCas.DIRECTORIES_VARIABLE)) {

@@ -12,9 +12,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The proxies in the variables `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`, by the rules of docker's daemon.
+/// Selects the proxy for a URL from the environment variables `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`, by the
+/// rules of dockerd.
 ///
-/// Only `localhost` and loopback addresses are exempt by themselves. Source: Go's package `httpproxy`.
+/// Only `localhost` and loopback addresses are exempt by default. Source: Go's package `httpproxy`.
 public final class Proxies {
     private static final Pattern HOST_WITH_PORT = Pattern.compile("(\\[.*]|[^:]*):(\\d+)");
 
@@ -32,18 +33,19 @@ public final class Proxies {
                 .toList();
     }
 
-    /// A variable's value, or else that of its name in lower case, or else nothing.
+    /// Returns the value of an environment variable, and falls back to the name in lower case; an empty string if
+    /// neither is set.
     public static String variable(Map<String, String> environment, String name) {
         String upper = environment.getOrDefault(name, "");
         return upper.isEmpty() ? environment.getOrDefault(name.toLowerCase(Locale.ROOT), "") : upper;
     }
 
-    /// A proxy's address without its user and password, also if the address is invalid or stands in quotes.
+    /// Replaces the user and password in a proxy's address with `xxxxx`, even if the address is invalid or quoted.
     public static String maskCredentials(String address) {
         return address.replaceFirst("(?s)^(\\W*(?:https?|socks5h?)://)?.*@", "$1xxxxx:xxxxx@");
     }
 
-    /// Whether requests for the URL go to a proxy.
+    /// Returns whether requests for the URL are sent through a proxy.
     public boolean isUsedFor(URI url) {
         String host = String.valueOf(url.getHost()).toLowerCase(Locale.ROOT);
         int port = url.getPort() >= 0 ? url.getPort() : isTls(url) ? 443 : 80;
@@ -52,6 +54,8 @@ public final class Proxies {
                 && noProxyEntries.stream().noneMatch(entry -> matchesNoProxyEntry(entry, host, port));
     }
 
+    /// Returns the proxy for a URL, or empty for a direct connection.
+    ///
     /// @throws SettingsException if the proxy's address is invalid
     Optional<ProxyServer> server(URI url) throws IOException {
         return isUsedFor(url) ? Optional.of(ProxyServer.parse(proxyAddressFor(url))) : Optional.empty();
@@ -73,7 +77,8 @@ public final class Proxies {
         return entry.equals("*") || matchesNoProxyEntry(entry, host);
     }
 
-    /// Names are not resolved, so a range covers only hosts that are written as addresses.
+    /// Returns whether a `NO_PROXY` entry matches a host. Names are not resolved, so an address range matches only
+    /// literal IP addresses.
     private static boolean matchesNoProxyEntry(String entry, String host) {
         Optional<InetAddress> address = AddressRanges.address(host);
         if (address.isPresent()) {
@@ -82,7 +87,10 @@ public final class Proxies {
         return entry.startsWith(".") ? host.endsWith(entry) : host.equals(entry) || host.endsWith("." + entry);
     }
 
-    /// In both cases, because curl and apt read only lower case; they also need to be told about this host.
+    /// Returns the proxy environment variables for a child process, in both upper and lower case, because curl and
+    /// apt read only lower case.
+    ///
+    /// Adds the loopback hosts to `NO_PROXY`, which curl and apt do not exempt by default.
     Map<String, String> variables() {
         if (httpProxy.isEmpty() && httpsProxy.isEmpty()) {
             return Map.of();
@@ -106,7 +114,7 @@ public final class Proxies {
         try {
             return ProxyServer.parse(setting).url();
         } catch (IOException _) {
-            // The other program quotes the address when it refuses it.
+            // Mask the password, because the child process prints an address that cannot be parsed.
             return maskCredentials(setting);
         }
     }

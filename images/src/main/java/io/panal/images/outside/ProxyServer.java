@@ -10,12 +10,12 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// One proxy, read from `[SCHEME://][USER:PASSWORD@]HOST[:PORT]`.
+/// The address and credentials of a proxy, parsed from `[SCHEME://][USER:PASSWORD@]HOST[:PORT]`.
 ///
-/// @param host an IPv6 address has brackets
-/// @param login `USER:PASSWORD` without percent signs' escapes, with one character for each byte
+/// @param host the host name or IP address; an IPv6 address has brackets
+/// @param login the percent-decoded `USER:PASSWORD`, with one character for each byte
 record ProxyServer(String scheme, String host, int port, Optional<String> login) {
-    /// The last `@` ends the login, so a password may contain any character.
+    /// Matches a proxy's address. The last `@` ends the credentials, so a password may contain any character.
     private static final Pattern ADDRESS = Pattern.compile(
             "(?s)(?:([a-zA-Z0-9]+)://)?(?:(.*)@)?([\\w.-]+|\\[[0-9a-fA-F:.]+])(?::(\\d{1,5}))?(?:/[^@]*)?");
 
@@ -48,13 +48,14 @@ record ProxyServer(String scheme, String host, int port, Optional<String> login)
                         Matcher.quoteReplacement(Character.toString(HexFormat.fromHexDigits(escape.group(1)))));
     }
 
-    /// The value of `Proxy-Authorization`.
+    /// Returns the value of the `Proxy-Authorization` header; empty without credentials.
     Optional<String> authorization() {
         return login.map(
                 text -> "Basic " + Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.ISO_8859_1)));
     }
 
-    /// The address with its login, in a form that every program can read. They print those that they cannot.
+    /// Returns the proxy's URL with percent-encoded credentials, which every program can parse. A program would
+    /// print an unparsable URL, including the password.
     String url() {
         String escaped = login.map(text -> URLEncoder.encode(text, StandardCharsets.ISO_8859_1)
                                 .replace("+", "%20")

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.KeyManager;
 
-/// One registry's directory in `certs.d`, at one moment: authorities in `*.crt`, and client certificates in
+/// A snapshot of one registry's directory in `certs.d`: CA certificates in `*.crt`, and client certificates in
 /// `NAME.cert` with `NAME.key`.
 record RegistryCertificates(List<CertificateFile> caFiles, List<Pair> clients) {
     static final RegistryCertificates NONE = new RegistryCertificates(List.of(), List.of());
@@ -27,15 +27,20 @@ record RegistryCertificates(List<CertificateFile> caFiles, List<Pair> clients) {
         clients = List.copyOf(clients);
     }
 
+    /// The files of a TLS client certificate and the matching private key.
     record Pair(CertificateFile chain, CertificateFile key) {}
 
-    /// The directory has the name that images have: with the port only if they have one.
+    /// Returns a registry's directory in `certs.d`. The directory is named like the host in image names, with a
+    /// port only if the image name has a port.
     static Path directory(Path root, URI registry) {
         Path directory = root.resolve(registry.getHost() + (registry.getPort() < 0 ? "" : ":" + registry.getPort()));
         boolean isHub = directory.endsWith(Reference.DEFAULT_HOST) && !Files.exists(directory);
         return isHub ? root.resolve(Reference.DEFAULT_DOMAIN) : directory;
     }
 
+    /// Lists the CA files and client certificates in a registry's directory.
+    ///
+    /// @throws SettingsException if a file is unreadable, or a certificate or key lacks its counterpart
     static RegistryCertificates scan(Path directory) throws IOException {
         List<CertificateFile> caFiles = new ArrayList<>();
         List<Pair> clients = new ArrayList<>();
@@ -64,7 +69,8 @@ record RegistryCertificates(List<CertificateFile> caFiles, List<Pair> clients) {
                 .orElseThrow(() -> new SettingsException(path + " is not a readable file: replace or remove it"));
     }
 
-    /// Presents the certificate whose authority the server asks for.
+    /// Loads the client certificates into a key manager, which presents the certificate whose CA the server
+    /// requests; empty without client certificates.
     Optional<KeyManager> keys() throws IOException {
         List<TlsContexts.CertifiedKey> entries = new ArrayList<>();
         for (Pair pair : clients) {
@@ -93,7 +99,8 @@ record RegistryCertificates(List<CertificateFile> caFiles, List<Pair> clients) {
         return new TlsContexts.CertifiedKey(chain, key);
     }
 
-    /// With the wrong key, the server would only close the connection.
+    /// Returns whether a private key matches a certificate's public key, by signing and verifying. With the wrong
+    /// key, the server would close the connection without an explanation.
     private static boolean isKeyPair(PrivateKey key, PublicKey certified) {
         try {
             Signature signature = Signature.getInstance(

@@ -14,9 +14,10 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/// Accepts the servers that one of some authorities has certified.
+/// Verifies a TLS server's certificate against a list of trusted root CAs.
 ///
-/// Like Docker, and unlike the JDK alone, it honours a root's own dates and the names to which it is limited.
+/// Like Docker, and unlike the JDK alone, this trust manager enforces a root's own validity period and name
+/// constraints.
 final class ServerTrust extends X509ExtendedTrustManager {
     private static final String NAME_CONSTRAINTS_OID = "2.5.29.30";
 
@@ -50,6 +51,8 @@ final class ServerTrust extends X509ExtendedTrustManager {
         return Stream.of(chain).anyMatch(certificate -> certificate.getIssuerX500Principal().equals(root.getSubjectX500Principal()));
     }
 
+    /// Returns why a root CA cannot vouch for the server: the validity period or the name constraints. Empty if
+    /// the root is usable.
     private static Optional<String> rejectionReason(X509Certificate root, X509Certificate server) {
         Instant now = Instant.now();
         Instant first = root.getNotBefore().toInstant();
@@ -106,6 +109,7 @@ final class ServerTrust extends X509ExtendedTrustManager {
         throw unsupportedCheck();
     }
 
+    /// Creates the exception for the trust checks that the JDK's HTTP client never calls.
     private static CertificateException unsupportedCheck() {
         return new CertificateException("only the JDK's HTTP client may use these CAs");
     }

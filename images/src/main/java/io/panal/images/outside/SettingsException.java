@@ -3,7 +3,8 @@ package io.panal.images.outside;
 import java.io.IOException;
 import java.io.Serial;
 
-/// A request fails until an administrator changes this host's certificates or proxies. The message says how.
+/// Signals a request that will fail until an administrator changes this host's certificates or proxy settings. The
+/// message names the remedy.
 public final class SettingsException extends IOException {
     @Serial
     private static final long serialVersionUID = 1;

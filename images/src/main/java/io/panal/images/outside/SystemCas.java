@@ -8,9 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// Finds the files with the authorities that this host trusts: one bundle, and all files of some directories.
+/// Finds the files with the CA certificates that this host trusts: one bundle, and all files in the certificate
+/// directories.
 ///
-/// Source: the places where Go's `crypto/x509` looks on Linux, and so dockerd.
+/// Source: the locations that Go's `crypto/x509`, and therefore dockerd, searches on Linux.
 final class SystemCas {
     static final String FILE_VARIABLE = "SSL_CERT_FILE";
     static final String DIRECTORIES_VARIABLE = "SSL_CERT_DIR";
@@ -36,7 +37,8 @@ final class SystemCas {
                 .toList();
     }
 
-    /// The files as they are now, each once, however many links lead to it.
+    /// Returns the current versions of the host's CA files. A file appears once, however many links point to the
+    /// file.
     List<CertificateFile> files() throws IOException {
         List<Path> paths = new ArrayList<>();
         bundles.stream().map(Path::of).filter(Files::isReadable).findFirst().ifPresent(paths::add);

@@ -16,28 +16,33 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 
-/// Says why a TLS handshake failed, beginning with docker's words, and what to do.
+/// Translates a failed TLS handshake into an error message that begins with docker's wording and ends with a
+/// remedy.
 public final class TlsFailures {
     private static final String VERIFICATION_FAILURE_PREFIX = "tls: failed to verify certificate: x509: ";
 
-    /// Where a certificate belongs that counts for all servers.
+    /// The part of an error message that explains where to install a CA certificate that applies to all servers.
     public static final String SYSTEM_TRUST_ADVICE =
             "among this host's CAs (Debian: /usr/local/share/ca-certificates/NAME.crt, then update-ca-certificates)";
 
-    /// The JDK reports the server's alert only in words.
+    /// Matches the TLS alerts with which a server rejects a client. The JDK exposes the alert only in the
+    /// exception's message.
     private static final Pattern CLIENT_REJECTED_ALERT =
             Pattern.compile("Received fatal alert: (\\w*certificate\\w*|unknown_ca|handshake_failure)");
 
     private TlsFailures() {}
 
-    /// Whether the server speaks TLS, but has ended the handshake, as it does without the right client certificate.
+    /// Returns whether the server supports TLS but aborted the handshake with an alert, as happens without an
+    /// accepted client certificate.
     public static boolean isRefusal(Throwable failure) {
         return findRejectionAlert(causes(failure)).isPresent();
     }
 
-    /// @param host whose certificate was checked
-    /// @param directory the directory of the registry in `certs.d`; empty for other servers
-    /// @return empty if certificates are not the reason
+    /// Describes a certificate problem in docker's wording, and adds a remedy.
+    ///
+    /// @param host the server whose certificate was verified
+    /// @param directory the registry's directory in `certs.d`; empty for other servers
+    /// @return empty if certificates are not the cause of the failure
     static Optional<String> explain(Throwable failure, String host, Optional<Path> directory) {
         List<Throwable> causes = causes(failure);
         Optional<String> alert = findRejectionAlert(causes);
@@ -71,7 +76,7 @@ public final class TlsFailures {
                 : Optional.empty();
     }
 
-    /// Whether no trusted authority has signed the server's certificate.
+    /// Returns whether a handshake failed because no trusted CA has signed the server's certificate.
     public static boolean isUnknownCa(Throwable failure) {
         return causes(failure).stream().anyMatch(TlsFailures::indicatesUnknownCa);
     }
@@ -79,11 +84,11 @@ public final class TlsFailures {
     private static boolean indicatesUnknownCa(Throwable cause) {
         return switch (cause) {
             case CertPathBuilderException _ -> true;
-            // An authority of the same name with another key has signed it.
+            // The issuer has the name of a trusted CA, but another key.
             case CertPathValidatorException invalid ->
                 invalid.getReason() == PKIXReason.NO_TRUST_ANCHOR
                         || invalid.getReason() == CertPathValidatorException.BasicReason.INVALID_SIGNATURE;
-            // This host trusts no authority at all.
+            // This host trusts no CA at all.
             case InvalidAlgorithmParameterException empty ->
                 String.valueOf(empty.getMessage()).contains("trustAnchors");
             default -> false;

@@ -32,13 +32,13 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 
-/// Sends HTTP requests to servers outside the swarm. It follows no redirects, because each address has its own
-/// proxy.
+/// Sends HTTP requests to servers outside the swarm, with this host's proxies and CAs. Follows no redirects,
+/// because each URL may need another proxy. Thread-safe.
 ///
-/// Each request looks whether the certificates' files have changed, so a change needs no restart. It is
-/// thread-safe.
+/// Each request checks whether the certificate files have changed, so a change needs no restart.
 public final class WebClient implements AutoCloseable {
     private static final int PROXY_AUTHENTICATION_REQUIRED = 407;
+    /// The prefix of the JDK's message when a proxy rejects `CONNECT`; the status follows.
     private static final String TUNNEL_REFUSED = "Tunnel failed, got: ";
 
     private final OutboundSettings settings;
@@ -47,34 +47,40 @@ public final class WebClient implements AutoCloseable {
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final Map<ClientKey, CachedClient> clients = new HashMap<>();
 
-    /// Whom a request trusts, and who it says that it is.
+    /// Selects the trusted CAs and the client certificates for a request.
     ///
-    /// @param registry whose directory in `certs.d` applies; as in Docker, also to its token server and redirects
-    /// @param isChecked false accepts any certificate
+    /// @param registry the registry whose directory in `certs.d` applies; as in Docker, also to the registry's
+    ///     token server and redirects
+    /// @param isChecked whether to verify the server's certificate; false accepts any certificate
     public record Trust(Optional<URI> registry, boolean isChecked) {
-        /// Only this host's authorities.
+        /// Verifies servers only against this host's system CAs, and presents no client certificate.
         public static final Trust SYSTEM = new Trust(Optional.empty(), true);
     }
 
-    /// Requests of one route share connections.
+    /// The key of a cached HTTP client: requests with the same proxy and TLS settings share connections.
     ///
-    /// @param directory empty if it has no files, so that the number of routes does not grow with the registries
+    /// @param directory the registry's directory in `certs.d`; empty if the directory has no files, so that the
+    ///     number of clients does not grow with the registries
     private record ClientKey(Optional<ProxyServer> proxy, Optional<Path> directory, boolean isChecked) {}
 
+    /// A cached HTTP client with the versions of the certificate files that the client was built from.
     private record CachedClient(List<CertificateFile> system, RegistryCertificates ofRegistry, HttpClient http) {}
 
-    /// @param connectTimeout timeout for a connection and its handshake
+    /// Creates a client that uses the proxies and certificates of `settings`.
+    ///
+    /// @param connectTimeout the timeout for connecting and the TLS handshake
     public WebClient(OutboundSettings settings, Duration connectTimeout) {
         this.settings = settings;
         this.proxies = settings.proxies();
         this.connectTimeout = connectTimeout;
     }
 
+    /// Returns the rules by which this client selects an HTTP proxy for a URL.
     public Proxies proxies() {
         return proxies;
     }
 
-    /// Whether an administrator has given the registry an authority or a client certificate.
+    /// Returns whether the registry's directory in `certs.d` contains a CA or a client certificate.
     public boolean hasCertificates(URI registry) throws IOException {
         return !RegistryCertificates.scan(certificateDirectory(registry)).equals(RegistryCertificates.NONE);
     }
@@ -83,8 +89,11 @@ public final class WebClient implements AutoCloseable {
         return RegistryCertificates.directory(settings.certificates(), registry);
     }
 
-    /// @param isStalled asked each second until the answer begins
-    /// @throws SettingsException if certificates or the proxy's login are the reason
+    /// Sends a request, through a proxy if configured, and blocks until the response begins.
+    ///
+    /// @param isStalled a check that is polled each second until the response begins; true aborts the request with
+    ///     a timeout
+    /// @throws SettingsException if certificates or the proxy's credentials cause the failure
     public HttpResponse<InputStream> send(
             HttpRequest request, Trust trust, HttpResponse.BodyHandler<InputStream> body, BooleanSupplier isStalled)
             throws IOException, InterruptedException {
@@ -109,7 +118,7 @@ public final class WebClient implements AutoCloseable {
         return response;
     }
 
-    /// Where an answer redirects to; the address may be relative.
+    /// Returns the `Location` of a redirect response, which may be relative; empty for any other response.
     public static Optional<String> redirect(HttpResponse<?> response) {
         return switch (response.statusCode()) {
             case 301, 302, 303, 307, 308 -> response.headers().firstValue("Location");
@@ -136,6 +145,7 @@ public final class WebClient implements AutoCloseable {
         }
     }
 
+    /// Converts a failure of the JDK's client to an `IOException` that explains certificate and proxy problems.
     private IOException translateFailure(Throwable failure, URI url, Trust trust) throws IOException {
         Optional<String> advice =
                 TlsFailures.explain(failure, url.getHost(), trust.registry().map(this::certificateDirectory));
@@ -145,7 +155,7 @@ public final class WebClient implements AutoCloseable {
         return switch (failure) {
             case IOException broken ->
                 proxies.server(url).map(proxy -> translateProxyFailure(broken, proxy)).orElse(broken);
-            // The JDK's client reports an invalid Content-Length so.
+            // The JDK's client throws this exception for an invalid Content-Length.
             case NumberFormatException _ -> new IOException("malformed HTTP response", failure);
             default -> throw new IllegalStateException("a request to %s failed".formatted(url.getHost()), failure);
         };
@@ -154,7 +164,7 @@ public final class WebClient implements AutoCloseable {
     private static IOException translateProxyFailure(IOException failure, ProxyServer proxy) {
         String message = String.valueOf(failure.getMessage());
         if (message.equals(TUNNEL_REFUSED + 401)) {
-            // Some proxies answer a wrong password so.
+            // Some proxies respond to a wrong password with 401 instead of 407.
             return proxyAuthenticationFailure(proxy);
         }
         if (message.startsWith(TUNNEL_REFUSED)) {
@@ -182,6 +192,8 @@ public final class WebClient implements AutoCloseable {
                         : "Proxy Authentication Required: write the proxy's address as http://USER:PASSWORD@" + proxy);
     }
 
+    /// Returns the cached HTTP client for the proxy and trust settings, and rebuilds the client if a certificate
+    /// file has changed.
     private HttpClient client(Optional<ProxyServer> proxy, Trust trust) throws IOException {
         Optional<Path> directory = trust.registry().map(this::certificateDirectory);
         RegistryCertificates ofRegistry =
@@ -194,7 +206,7 @@ public final class WebClient implements AutoCloseable {
             if (known == null
                     || !known.system().equals(system)
                     || !known.ofRegistry().equals(ofRegistry)) {
-                // The former client finishes its requests, and ends when the garbage collector finds it.
+                // The previous client finishes the running requests, and shuts down when garbage collected.
                 known = new CachedClient(system, ofRegistry, build(route, context(route, system, ofRegistry)));
                 clients.put(route, known);
             }
@@ -202,10 +214,10 @@ public final class WebClient implements AutoCloseable {
         }
     }
 
-    /// A client for a library that sends its own requests, with the same proxy and authorities. The caller closes
-    /// it.
+    /// Creates a JDK client with this host's proxy and CAs, for a library that sends requests itself. The caller
+    /// must close the client.
     ///
-    /// @param additionalCas authorities beside this host's
+    /// @param additionalCas the CAs to trust besides this host's
     public HttpClient clientFor(URI server, List<X509Certificate> additionalCas) throws IOException {
         Set<X509Certificate> roots = new LinkedHashSet<>(additionalCas);
         for (CertificateFile file : settings.systemCas().files()) {
@@ -247,7 +259,7 @@ public final class WebClient implements AutoCloseable {
                 .build();
     }
 
-    /// Ends all requests.
+    /// Shuts down all cached HTTP clients, and aborts the requests in progress.
     @Override
     public void close() {
         synchronized (clients) {

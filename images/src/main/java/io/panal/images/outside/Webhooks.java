@@ -17,18 +17,19 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 
-/// Sends one request to a receiver, by this host's proxies and authorities.
+/// Delivers one webhook request to an alert receiver, with this host's proxies and CAs.
 public final class Webhooks {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
-    /// These statuses say nothing about the message.
+    /// The HTTP statuses that indicate an overloaded or unavailable receiver, rather than a rejected message.
     private static final List<Integer> TRANSIENT_STATUSES = List.of(429, 502, 503, 504);
 
     private Webhooks() {}
 
-    /// @param body JSON; if it is empty, the request is a GET
-    /// @return why it has failed. Everybody who lists secrets reads that, so it has no more of the address than
-    ///     the
-    ///   host
+    /// Sends a webhook request, with a timeout of 10 s.
+    ///
+    /// @param body the JSON to post; an empty body makes the request a GET
+    /// @return the failure, or empty after a 2xx response. Everybody who may list secrets can read the failure, so
+    ///     the text reveals no more of the URL than the host
     public static Optional<Failure> send(Receiver receiver, byte[] body) throws InterruptedException {
         HttpRequest request;
         try {
@@ -52,7 +53,8 @@ public final class Webhooks {
             return unreachableFailure("the leader cannot connect to " + host
                     + (request.uri().getPort() < 0 ? "" : ":" + request.uri().getPort()));
         } catch (IOException | RuntimeException broken) {
-            // Its words may quote the server, and the server the request. No receiver may end the daemon.
+            // Omit the exception's message, which may quote the server and thereby the request. A receiver must
+            // never crash the daemon.
             return Optional.of(new Failure("the connection to %s, or to its proxy, has failed".formatted(host), true));
         }
     }

@@ -1,8 +1,8 @@
-/// How this host reaches servers outside its swarm: through which proxy, trusting which authorities, and with
-/// which client certificates. Registries, downloads, git, apt and restic all get this from here.
+/// Configures this host's connections to servers outside the swarm: HTTP proxies, trusted CAs and client
+/// certificates. Registry clients, downloads, git, apt and restic all use these settings.
 ///
-/// **Invariant:** only the host's files decide whom to trust, never Java's own store; no message contains a
-/// proxy's password.
+/// **Invariant:** only the host's certificate files decide which CAs are trusted, never Java's own trust store; no
+/// message contains a proxy's password.
 @NullMarked
 package io.panal.images.outside;
 

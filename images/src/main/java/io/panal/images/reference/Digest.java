@@ -8,20 +8,20 @@ import java.util.HexFormat;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/// The digest of some bytes, such as `sha256:` and 64 hexadecimal digits.
+/// An OCI content digest, such as `sha256:` followed by 64 hexadecimal digits.
 ///
 /// Supports SHA-256, SHA-384 and SHA-512, as the OCI image specification does.
 ///
-/// @param algorithm `sha256`, `sha384` or `sha512`
-/// @param hex lower case, with the algorithm's length
+/// @param algorithm the hash algorithm: `sha256`, `sha384` or `sha512`
+/// @param hex the hash in lower-case hexadecimal digits, with the algorithm's length
 public record Digest(String algorithm, String hex) {
     private static final Pattern DIGEST_SYNTAX =
             Pattern.compile("[A-Za-z][A-Za-z0-9]*(?:[-_+.][A-Za-z][A-Za-z0-9]*)*:[0-9a-fA-F]+");
     private static final Pattern LOWER_HEX = Pattern.compile("[0-9a-f]+");
 
-    /// Reads `algorithm:hex`.
+    /// Parses a digest of the form `algorithm:hex`.
     ///
-    /// @throws InvalidReferenceException with docker's message if it is invalid
+    /// @throws InvalidReferenceException with docker's message if the digest is invalid
     public static Digest parse(String text) throws InvalidReferenceException {
         if (!DIGEST_SYNTAX.matcher(text).matches()) {
             throw new InvalidReferenceException("invalid checksum digest format");
@@ -43,7 +43,7 @@ public record Digest(String algorithm, String hex) {
         return digest;
     }
 
-    /// Whether [#parse] accepts the text.
+    /// Returns whether the string is a valid digest, which [#parse] accepts.
     public static boolean isDigest(String text) {
         try {
             parse(text);
@@ -53,32 +53,32 @@ public record Digest(String algorithm, String hex) {
         }
     }
 
-    /// The SHA-256 of some bytes.
+    /// Computes the SHA-256 digest of `bytes`.
     public static Digest of(byte[] bytes) {
         return fromSha256Hash(Hashes.sha256().digest(bytes));
     }
 
-    /// The SHA-256 of a text in UTF-8.
+    /// Computes the SHA-256 digest of a string's UTF-8 bytes.
     public static Digest of(String text) {
         return of(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /// The digest for a finished SHA-256 hash.
+    /// Wraps an already computed SHA-256 hash as a digest.
     public static Digest fromSha256Hash(byte[] hash) {
         return new Digest("sha256", HexFormat.of().formatHex(hash));
     }
 
-    /// A new computation of this digest's algorithm.
+    /// Returns a new `MessageDigest` for this digest's algorithm.
     public MessageDigest hasher() {
         return hasher("SHA-" + algorithm.substring("sha".length()));
     }
 
-    /// Whether a finished hash matches this digest.
+    /// Returns whether a computed hash equals this digest's value.
     public boolean matches(byte[] hash) {
         return HexFormat.of().formatHex(hash).equals(hex);
     }
 
-    /// The first twelve digits, as docker displays layers and images.
+    /// Returns the first twelve hexadecimal digits, the short id with which docker displays layers and images.
     public String brief() {
         return hex.substring(0, 12);
     }

@@ -2,7 +2,7 @@ package io.panal.images.reference;
 
 import java.io.Serial;
 
-/// The text is not an image's name; the message is docker's.
+/// Signals that a string is not a valid image reference or digest. The message matches docker's.
 public final class InvalidReferenceException extends Exception {
     @Serial
     private static final long serialVersionUID = 1;

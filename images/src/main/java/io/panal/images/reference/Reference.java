@@ -6,17 +6,18 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The name of an image: registry, path, and a tag, a digest or both.
+/// A parsed image reference: registry, repository path, and optionally a tag, a digest or both.
 ///
-/// Parsed by docker's rules (`ParseNormalizedNamed` of its reference library); see [ImageNames].
+/// Parsed by docker's rules (`ParseNormalizedNamed` of docker's reference library); see [ImageNames].
 ///
-/// @param domain host and port; `docker.io` by default
-/// @param path such as `library/nginx`
-/// @param tag may be missing; [#withDefaultTag] adds `latest`
+/// @param domain the registry's host and port; `docker.io` by default
+/// @param path the repository's path, such as `library/nginx`
+/// @param tag the tag, if any; [#withDefaultTag] adds `latest`
 public record Reference(String domain, String path, Optional<String> tag, Optional<Digest> digest) {
-    /// The registry for names without a host.
+    /// The registry domain of image names without a host: `docker.io`.
     public static final String DEFAULT_DOMAIN = ImageNames.DEFAULT_DOMAIN;
 
+    /// The host that serves the registry API for `docker.io`.
     public static final String DEFAULT_HOST = "registry-1.docker.io";
     private static final int PATH_LENGTH_MAX = 255;
 
@@ -33,9 +34,10 @@ public record Reference(String domain, String path, Optional<String> tag, Option
     private static final Pattern WHOLE_PATH = Pattern.compile(PATH);
     private static final Pattern WHOLE_TAG = Pattern.compile(TAG);
 
-    /// Reads a name that a user entered.
+    /// Parses an image name as a user writes the name, and expands short forms such as `nginx` to
+    /// `docker.io/library/nginx`.
     ///
-    /// @throws InvalidReferenceException with docker's message if it is invalid
+    /// @throws InvalidReferenceException with docker's message if the name is invalid
     public static Reference parse(String text) throws InvalidReferenceException {
         if (IMAGE_ID.matcher(text).matches()) {
             throw new InvalidReferenceException(
@@ -66,67 +68,69 @@ public record Reference(String domain, String path, Optional<String> tag, Option
                 digest == null ? Optional.empty() : Optional.of(Digest.parse(digest)));
     }
 
-    /// Whether the text is a valid path of a repository, by the distribution specification.
+    /// Returns whether the string is a valid repository path according to the distribution specification.
     public static boolean isPath(String text) {
         return text.length() <= PATH_LENGTH_MAX && WHOLE_PATH.matcher(text).matches();
     }
 
-    /// Whether the text is a tag.
+    /// Returns whether the string is a valid image tag, of at most 128 characters.
     public static boolean isTag(String text) {
         return WHOLE_TAG.matcher(text).matches();
     }
 
-    /// `docker.io/library/nginx`.
+    /// Returns the full repository name without tag and digest, such as `docker.io/library/nginx`.
     public String name() {
         return domain + "/" + path;
     }
 
-    /// The short name, as users write it: `nginx`.
+    /// Returns the short repository name that users write, such as `nginx`.
     public String familiarName() {
         return ImageNames.familiar(name());
     }
 
-    /// The short name with tag and digest: `nginx:1.27`.
+    /// Returns the short name with the tag and the digest, if present, such as `nginx:1.27`.
     public String familiar() {
         return familiarName() + tagAndDigestSuffix();
     }
 
-    /// The registry's host, with its port if it has one.
+    /// Returns the host to connect to, with an optional port. Maps `docker.io` to Docker Hub's registry host.
     public String registryHost() {
         return domain.equals(DEFAULT_DOMAIN) ? DEFAULT_HOST : domain;
     }
 
-    /// What to request from the registry: the digest or, without one, the tag, or `latest`.
+    /// Returns the manifest reference to request from the registry: the digest if present, otherwise the tag,
+    /// otherwise `latest`.
     public String selector() {
         return digest.map(Digest::toString).or(() -> tag).orElse("latest");
     }
 
-    /// This name with `latest` if it has neither tag nor digest.
+    /// Returns this reference, with the tag `latest` if both tag and digest are missing.
     public Reference withDefaultTag() {
         return tag.isPresent() || digest.isPresent() ? this : withTag("latest");
     }
 
-    /// The same repository with a tag and without a digest.
+    /// Returns a reference to the same repository with the tag `other` and without a digest.
     public Reference withTag(String other) {
         return new Reference(domain, path, Optional.of(other), Optional.empty());
     }
 
-    /// The same name with a digest; it keeps its tag.
+    /// Returns a copy that is pinned to the digest `exact`, and keeps the tag.
     public Reference pinnedTo(Digest exact) {
         return new Reference(domain, path, tag, Optional.of(exact));
     }
 
-    /// The repository without tag and digest.
+    /// Returns a reference to the bare repository, without tag and digest.
     public Reference withoutTagOrDigest() {
         return new Reference(domain, path, Optional.empty(), Optional.empty());
     }
 
-    /// The name in a host's store: by digest if there is one, otherwise by tag.
+    /// Returns the image's name in a host's image store: `NAME@DIGEST` if the reference has a digest, otherwise
+    /// `NAME:TAG`.
     public String storeName() {
         return name() + (digest.isPresent() ? "@" : ":") + selector();
     }
 
-    /// The full form, `docker.io/library/nginx:1.27`.
+    /// Returns the full reference, such as `docker.io/library/nginx:1.27`.
     @Override
     public String toString() {
         return name() + tagAndDigestSuffix();

@@ -1,4 +1,4 @@
-/// Names of images: references and digests.
+/// Parses and represents the names of images: references and digests.
 ///
 /// **Invariant:** all names are valid; this package does no input or output.
 @NullMarked

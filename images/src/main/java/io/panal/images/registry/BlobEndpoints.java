@@ -11,7 +11,8 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The HTTP interface for blobs: uploads in one or several requests, downloads, and mounts from other repositories.
+/// Serves the registry's HTTP endpoints for blobs: monolithic and chunked uploads, downloads, and mounts from
+/// other repositories.
 final class BlobEndpoints {
     private static final Pattern CONTENT_RANGE_HEADER = Pattern.compile("(?:bytes[ =])?([0-9]{1,18})-([0-9]{1,18})(?:/.*)?");
     private static final Pattern RANGE_HEADER = Pattern.compile("bytes=([0-9]{0,18})-([0-9]{0,18})");
@@ -22,6 +23,8 @@ final class BlobEndpoints {
         this.storage = storage;
     }
 
+    /// Handles the POST that starts an upload: mounts a blob from another repository, stores a blob sent in one
+    /// request, or opens a chunked upload.
     void begin(RegistryExchange exchange, String name) throws IOException, RegistryFailure {
         String mounted = exchange.parameter("mount");
         String from = exchange.parameter("from");
@@ -45,18 +48,21 @@ final class BlobEndpoints {
         respondWithUploadStatus(exchange, 204, name, id);
     }
 
+    /// Appends the request's body to an open upload, and responds with the received range.
     void append(RegistryExchange exchange, String name, String id) throws IOException, RegistryFailure {
         storage.uploads().append(id, contentRangeStart(exchange), exchange.body());
         respondWithUploadStatus(exchange, 202, name, id);
     }
 
-    /// Receives the last part, if any, and the digest of the whole blob.
+    /// Completes an upload: appends the last chunk, if any, verifies the whole blob against `digest`, and stores
+    /// the blob.
     void commit(RegistryExchange exchange, String name, String id, Digest digest) throws IOException, RegistryFailure {
         storage.uploads().append(id, contentRangeStart(exchange), exchange.body());
         storage.commit(name, id, digest);
         respondCreated(exchange, name, digest);
     }
 
+    /// Returns the first offset of the request's `Content-Range`, or -1 without the header.
     private static long contentRangeStart(RegistryExchange exchange) throws RegistryFailure {
         String range = exchange.header("Content-Range");
         if (range.isEmpty()) {
@@ -69,6 +75,7 @@ final class BlobEndpoints {
         return Long.parseLong(match.group(1));
     }
 
+    /// Responds with a blob, or with the part that the `Range` header requests.
     void read(RegistryExchange exchange, String name, Digest digest) throws IOException, RegistryFailure {
         Path file = storage.blob(name, digest);
         long size = Files.size(file);

@@ -5,9 +5,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// Content in the registry's own files.
+/// Stores a registry's blobs and manifests as plain files that are named by digest.
 ///
-/// @param root a directory with a directory for each algorithm
+/// @param root the directory that has a subdirectory for each hash algorithm
 public record ContentFiles(Path root) implements RegistryContent {
     @Override
     public Path file(Digest digest) {

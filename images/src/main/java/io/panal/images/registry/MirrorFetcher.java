@@ -15,12 +15,14 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// Downloads images from the [Upstream], once for all clients that wait for them.
+/// Fetches images from the [Upstream] for a registry that acts as a mirror. Concurrent requests for the same tag
+/// share one download.
 final class MirrorFetcher implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(MirrorFetcher.class.getName());
-    /// Clients wait at least 30 s for the beginning of an answer.
+    /// The longest time that a request waits for a download. Clients wait at least 30 s for the beginning of a
+    /// response.
     private static final Duration REQUEST_WAIT_MAX = Duration.ofSeconds(20);
-    /// The limit for one image, however slowly it arrives.
+    /// The longest time for downloading one image, even if the download still makes progress.
     private static final Duration DOWNLOAD_TIMEOUT = Duration.ofHours(1);
 
     private static final int CONCURRENT_DOWNLOADS_MAX = 20;
@@ -43,14 +45,17 @@ final class MirrorFetcher implements AutoCloseable {
         this.upstream = upstream;
     }
 
+    /// Records the address of this registry, to which the upstream pushes fetched images.
     void setRegistryAddress(InetSocketAddress address) {
         registryAddress = address.getAddress().getHostAddress() + ":" + address.getPort();
     }
 
-    /// Waits until the tag is up to date with the upstream, if possible.
+    /// Starts or joins a download of a tag from the upstream, and waits until the download has succeeded or
+    /// failed.
     ///
-    /// @param preference the request's header `Prefer`, which may ask for a shorter wait (RFC 7240, section 4.3)
-    /// @throws RegistryFailure if this takes too long; the client should ask again
+    /// @param preference the request's `Prefer` header, which may ask for a shorter wait (RFC 7240, section 4.3)
+    /// @throws RegistryFailure 429 if the download takes too long or too many downloads are running; the client
+    ///     should retry
     void await(String path, String tag, String preference) throws IOException, RegistryFailure {
         if (upstream.equals(Upstream.NONE)) {
             return;
@@ -91,7 +96,8 @@ final class MirrorFetcher implements AutoCloseable {
             Thread.currentThread().interrupt();
         } finally {
             download.cancel(true);
-            // Also if nobody waits any more: otherwise strangers could fill the map with names.
+            // Remove the entry even if no request waits any more; otherwise untrusted clients could fill the map
+            // with names.
             activeDownloads.remove(path + ":" + tag);
         }
     }

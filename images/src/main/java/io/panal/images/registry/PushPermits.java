@@ -8,20 +8,23 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// The pushes that a restricted registry expects, each with a secret that its client shows.
+/// Tracks the announced pushes that a restricted registry accepts, each with a secret bearer token.
 ///
-/// A permit names the tag and the image and ends when the tag is set, because the secret travels unencrypted: who
-/// overhears it can only give the tag the meaning that it gets anyway.
+/// A permit names the tag and the image, and ends when the tag is set, because the token travels unencrypted: an
+/// eavesdropper can only point the tag to the announced image.
 final class PushPermits {
     private static final Duration VALIDITY = Duration.ofHours(1);
     private static final String SCHEME = "Bearer ";
 
-    /// The open permits, by the value of the header `Authorization`.
+    /// The permits that have not been consumed yet, by the value of the `Authorization` header.
     private final Map<String, Permit> openPermits = new ConcurrentHashMap<>();
 
+    /// An announced push, and the time at which the permission expires.
     private record Permit(OwnRegistry.Push push, Instant end) {}
 
-    /// @return the secret
+    /// Issues a permit for one push, valid for an hour.
+    ///
+    /// @return the secret bearer token
     String issue(OwnRegistry.Push push) {
         Instant now = Instant.now();
         openPermits.values().removeIf(permit -> now.isAfter(permit.end()));
@@ -30,13 +33,16 @@ final class PushPermits {
         return secret;
     }
 
-    /// Whether a push may be in progress.
+    /// Returns whether an unexpired permit exists, so that a push may be in progress.
     boolean isAnyOpen() {
         Instant now = Instant.now();
         return openPermits.values().stream().anyMatch(permit -> !now.isAfter(permit.end()));
     }
 
-    /// The push to which a request that changes a repository belongs. No push deletes content.
+    /// Returns the announced push that authorizes a write request to the repository `name`. No permit allows
+    /// `DELETE`.
+    ///
+    /// @throws RegistryFailure 403 without a valid permit
     OwnRegistry.Push require(RegistryExchange exchange, String name) throws RegistryFailure {
         Permit permit = openPermits.get(exchange.header("Authorization"));
         if (permit == null
@@ -48,7 +54,10 @@ final class PushPermits {
         return permit.push();
     }
 
-    /// Checks a manifest before it is stored; a tag uses the permit up.
+    /// Verifies that the request's permit covers a manifest that is about to be stored. Setting the tag consumes
+    /// the permit.
+    ///
+    /// @throws RegistryFailure 403 if the manifest or tag was not announced
     void authorizeManifest(RegistryExchange exchange, String name, String selector, Digest digest) throws RegistryFailure {
         OwnRegistry.Push push = require(exchange, name);
         boolean isAllowed = push.manifests().contains(digest.toString())

@@ -4,16 +4,17 @@ import io.panal.images.reference.Digest;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/// Stores content once for all repositories. It is thread-safe.
+/// Stores a registry's blobs and manifests by digest, once for all repositories. Implementations are thread-safe.
 public interface RegistryContent {
-    /// The file with this content. It exists as long as the content is kept, and must only be read.
+    /// Returns the path of the file with the content of `digest`. The file exists while the content is stored, and
+    /// must only be read.
     Path file(Digest digest);
 
-    /// Stores content that is checked and durably on disk; it may exist already.
+    /// Adds a file that is verified and durably on disk to the store. The content may already be present.
     ///
-    /// @param draft its file, which now belongs to the store
+    /// @param draft the temporary file, which the store now owns
     void store(Path draft, Digest digest) throws IOException;
 
-    /// No repository uses this content any more.
+    /// Releases content that no repository references any more.
     void drop(Digest digest) throws IOException;
 }

@@ -7,7 +7,7 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.Map;
 
-/// One request and its answer, in the forms that the registry's routes need.
+/// Wraps an HTTP request and response with the convenience methods that the registry's routes need.
 record RegistryExchange(Exchange http) {
     String method() {
         return http.method();
@@ -17,12 +17,12 @@ record RegistryExchange(Exchange http) {
         return Query.decode(http.path());
     }
 
-    /// The first value of a query parameter, or empty.
+    /// Returns the first value of a query parameter, or an empty string if absent.
     String parameter(String name) {
         return http.query().text(name);
     }
 
-    /// A header's value, or empty.
+    /// Returns the value of a request header, or an empty string if absent.
     String header(String name) {
         return http.header(name).orElse("");
     }
@@ -35,13 +35,13 @@ record RegistryExchange(Exchange http) {
         respond(status, headers, new byte[0]);
     }
 
-    /// Answers with a small body; for HEAD only with its length.
+    /// Responds with a small body. A response to HEAD has only the body's length.
     void respond(int status, Map<String, String> headers, byte[] content) throws IOException {
         headers.forEach(http::responseHeader);
         http.respond(status, "", content);
     }
 
-    /// Answers with a part of a file; for HEAD only with its length.
+    /// Responds with a byte range of a file. A response to HEAD has only the range's length.
     void respondWithFile(int status, Map<String, String> headers, Path file, long from, long length)
             throws IOException {
         headers.forEach(http::responseHeader);

@@ -2,12 +2,12 @@ package io.panal.images.registry;
 
 import java.io.Serial;
 
-/// A request that fails with an error of the distribution specification.
+/// Rejects a request to the registry server with an error code of the OCI distribution specification.
 final class RegistryFailure extends Exception {
     @Serial
     private static final long serialVersionUID = 1;
 
-    /// The specification's error codes with their HTTP status and description.
+    /// The error codes of the OCI distribution specification, each with an HTTP status and a description.
     enum Code {
         BLOB_UNKNOWN(404, "blob unknown to registry"),
         BLOB_UPLOAD_INVALID(416, "blob upload invalid"),
@@ -49,7 +49,7 @@ final class RegistryFailure extends Exception {
         return code;
     }
 
-    /// What the error refers to: a digest, a name, a reason.
+    /// Returns the `detail` field of the error response: the offending digest or name, or a reason.
     String detail() {
         return detail;
     }

@@ -13,16 +13,18 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/// Writes files atomically and durably, even if the host loses power.
+/// Writes the registry's files atomically and with fsync, so that the files survive a power failure.
 final class RegistryFiles {
     private RegistryFiles() {}
 
-    /// Writes a small file through a temporary one.
+    /// Writes a small file atomically and durably, by renaming a temporary file.
+    ///
+    /// @param temporary the directory for the temporary file
     static void write(Path target, byte[] content, Path temporary) throws IOException {
         publish(writeTemporary(content, temporary), target);
     }
 
-    /// Writes a small file that will be moved to its place later.
+    /// Writes and fsyncs a new file in the directory `temporary`, and returns the path for a later rename.
     static Path writeTemporary(byte[] content, Path temporary) throws IOException {
         Path draft = temporary.resolve(UUID.randomUUID().toString());
         try (FileChannel channel = FileChannel.open(draft, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
@@ -35,7 +37,7 @@ final class RegistryFiles {
         return draft;
     }
 
-    /// Moves a durably written file to its place.
+    /// Atomically renames an already fsynced file to `target`, and fsyncs the target's directory.
     static void publish(Path draft, Path target) throws IOException {
         Path directory = parent(target);
         createDirectories(directory);
@@ -43,7 +45,7 @@ final class RegistryFiles {
         fsyncDirectory(directory);
     }
 
-    /// Makes a directory's entries durable.
+    /// Fsyncs a directory, so that created and renamed entries survive a power failure.
     static void fsyncDirectory(Path directory) throws IOException {
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
@@ -63,7 +65,7 @@ final class RegistryFiles {
         return Objects.requireNonNull(path.toAbsolutePath().getParent(), "the root directory is always there");
     }
 
-    /// The names in a directory, sorted; empty if it does not exist.
+    /// Returns the sorted file names in a directory; empty if the directory does not exist.
     static List<String> listNames(Path directory) throws IOException {
         try (Stream<Path> entries = Files.list(directory)) {
             return entries.map(entry -> entry.getFileName().toString()).sorted().toList();

@@ -22,12 +22,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import tools.jackson.databind.json.JsonMapper;
 
-/// The paths of the distribution specification (1.1, section "Endpoints") and their handlers.
+/// Routes and handles the requests of the OCI distribution specification (1.1, section "Endpoints").
 final class RegistryRoutes implements Handler {
     private static final System.Logger LOG = System.getLogger(RegistryRoutes.class.getName());
     private static final String JSON = "application/json";
 
-    /// With any other name, a web page could read the registry by making its own name mean this address.
+    /// Matches the `Host` headers that a restricted registry accepts: `localhost` and IP addresses. With any other
+    /// name, a web page could read the registry through DNS rebinding.
     private static final Pattern ALLOWED_HOST_HEADER = Pattern.compile("(localhost|[0-9.]+|\\[[0-9a-fA-F:.]+])(:[0-9]+)?");
 
     private final RegistryStorage storage;
@@ -36,7 +37,9 @@ final class RegistryRoutes implements Handler {
     private final List<Route> routes;
     private final Optional<PushPermits> permits;
 
-    /// @param permits empty if everybody may write
+    /// Creates the request handler of a registry.
+    ///
+    /// @param permits the permits that write requests need; empty if everybody may write
     RegistryRoutes(RegistryStorage storage, MirrorFetcher mirrorFetcher, Optional<PushPermits> permits) {
         this.permits = permits;
         this.storage = storage;
@@ -54,18 +57,26 @@ final class RegistryRoutes implements Handler {
                 new Route("/v2/(.+)/referrers/([^/]+)", this::serveReferrers));
     }
 
-    /// @param path has groups for the repository's name and the last part
+    /// Maps a path pattern of the registry API to a handler.
+    ///
+    /// @param path a pattern with one group for the repository's name and one for the last segment
     private record Route(Pattern path, Action action) {
         Route(String path, Action action) {
             this(Pattern.compile(path), action);
         }
     }
 
+    /// Handles the requests for one path pattern of the registry API.
     private interface Action {
+        /// Responds to a request whose path has matched.
+        ///
+        /// @param name the repository's name; may be empty
+        /// @param last the last path segment: a tag, a digest or an upload's id; may be empty
         void run(RegistryExchange exchange, String name, String last) throws IOException, RegistryFailure;
     }
 
-    /// Answers one request, including invalid ones and internal errors.
+    /// Responds to one registry request, and converts invalid requests and internal errors to the specification's
+    /// JSON error format.
     @Override
     public void handle(Exchange http) throws IOException {
         http.allowHalfClose();
@@ -248,6 +259,8 @@ final class RegistryRoutes implements Handler {
                 "annotations", manifest.descriptor().annotations());
     }
 
+    /// Responds with the page of a sorted list that the parameters `last` and `n` select, and with a `Link` header
+    /// if more follows.
     private static void respondWithPage(RegistryExchange exchange, Map<String, Object> otherFields, String field, List<String> all)
             throws IOException, RegistryFailure {
         String last = exchange.parameter("last");

@@ -13,7 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// A registry over plain HTTP, for private networks. Everybody may push, unless it is [#startRestricted].
+/// Serves an OCI registry over plain HTTP, for private networks. Everybody may push, unless the server was started
+/// with [#startRestricted].
 public final class RegistryServer implements AutoCloseable {
     private static final Map<String, String> HEADERS =
             Map.of("Docker-Distribution-Api-Version", "registry/2.0", "X-Content-Type-Options", "nosniff");
@@ -40,64 +41,67 @@ public final class RegistryServer implements AutoCloseable {
         mirrorFetcher.setRegistryAddress(address);
     }
 
-    /// Serves a directory, which is created if necessary. Use only one server for a directory.
+    /// Starts a registry that stores images in a directory, which is created if necessary. Only one server may use
+    /// a directory.
     ///
-    /// @param address the address with port 0 for any free port
+    /// @param address the address to listen on; port 0 chooses a free port
     /// @throws IOException if the address is in use or the directory is not writable
     public static RegistryServer start(InetSocketAddress address, Path directory) throws IOException {
         return start(address, directory, Upstream.NONE);
     }
 
-    /// Starts a registry as a mirror of `upstream`.
+    /// Starts a registry that acts as a pull-through mirror of `upstream`.
     public static RegistryServer start(InetSocketAddress address, Path directory, Upstream upstream)
             throws IOException {
         RegistryContent content = new ContentFiles(directory.resolve("blobs"));
         return new RegistryServer(address, RegistryStorage.open(directory, content), upstream, false);
     }
 
-    /// Serves a registry that everybody may read, but that accepts only pushes with a [#permit].
+    /// Starts a registry that everybody may read, but that accepts only pushes with a token from [#permit].
     ///
-    /// @param directory the directory for names and uploads
+    /// @param directory the directory for repository links, tags and uploads
     public static RegistryServer startRestricted(
             InetSocketAddress address, Path directory, RegistryContent content, Upstream upstream) throws IOException {
         return new RegistryServer(address, RegistryStorage.open(directory, content), upstream, true);
     }
 
-    /// Allows one push within an hour.
+    /// Authorizes one push within the next hour.
     ///
-    /// @return the bearer token for its requests
+    /// @return the bearer token for the push's requests
     public synchronized String permit(OwnRegistry.Push push) {
         return permits.issue(push);
     }
 
-    /// All stored images. Those are spare that no tag leads to; they were last used when they were pushed.
+    /// Lists all stored images for garbage collection. An image is spare if no tag leads to the image, and the
+    /// push time counts as the last use.
     public List<ImageBudget.Image> images() throws IOException {
         return storage.images();
     }
 
-    /// Deletes those of these images that are still spare, and what failed pushes have left.
+    /// Deletes the images in `digests` that are still unreferenced, and the leftovers of failed pushes.
     ///
-    /// @return the digests of the deleted images; none during a push, which relies on the blobs that it has found
+    /// @return the digests of the deleted images; empty while a push may be running, because a push relies on
+    ///     blobs that were reported as present
     public synchronized List<String> collect(Set<String> digests) throws IOException {
         return permits.isAnyOpen() ? List.of() : storage.collect(digests);
     }
 
-    /// Listens on another address.
+    /// Makes the registry listen on an additional TCP address.
     public void listen(InetSocketAddress other) throws IOException {
         InetSocketAddress _ = server.listenTcp(other);
     }
 
-    /// Deletes a directory that no server uses.
+    /// Deletes a registry's data directory. No server may be using the directory.
     public static void delete(Path directory) throws IOException {
         FileTrees.delete(directory);
     }
 
-    /// The first address on which it listened.
+    /// Returns the bound address on which the registry was started.
     public InetSocketAddress address() {
         return address;
     }
 
-    /// Ends at once. The next server for the directory can continue uploads.
+    /// Stops the server immediately. The next server for the same directory can resume incomplete uploads.
     @Override
     public void close() {
         mirrorFetcher.close();

@@ -24,18 +24,20 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.stream.Stream;
 
-/// Repositories on disk.
+/// Stores a registry's repositories on disk.
 ///
-/// [RegistryContent] is stored by digest, once for all repositories. `repositories/NAME/` contains links: `_blobs`
-/// and `_manifests` by digest, `_tags` by name, `_referrers` by subject. `uploads/` and `drafts/` contain
-/// incomplete files. Parts of repository names never begin with an underscore, so they cannot collide with these.
+/// [RegistryContent] is stored by digest, once for all repositories. `repositories/NAME/` contains link files:
+/// `_blobs` and `_manifests` by digest, `_tags` by name, `_referrers` by subject. `uploads/` and `drafts/` contain
+/// incomplete files. Segments of repository names never begin with an underscore, and therefore cannot collide
+/// with the link directories.
 final class RegistryStorage {
     private static final Duration UPLOAD_AGE_MAX = Duration.ofDays(7);
 
     private final Path root;
     private final RegistryContent content;
     private final Uploads uploads;
-    /// Held in shared mode to add links to content, exclusively to remove content.
+    /// Prevents content from being deleted while a link is added. Adding a link takes the read lock, and removing
+    /// content takes the write lock.
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
 
     private RegistryStorage(Path root, RegistryContent content) {
@@ -44,7 +46,8 @@ final class RegistryStorage {
         this.uploads = new Uploads(root.resolve("uploads"));
     }
 
-    /// Opens or creates a directory. Deletes old drafts; uploads can continue.
+    /// Opens or creates a registry's directory, and deletes leftover temporary files. Uploads younger than a week
+    /// can be resumed.
     static RegistryStorage open(Path root, RegistryContent content) throws IOException {
         FileTrees.delete(root.resolve("drafts"));
         for (String part : List.of("drafts", "uploads", "repositories")) {
@@ -59,7 +62,9 @@ final class RegistryStorage {
         return uploads;
     }
 
-    /// A blob's file.
+    /// Returns the file that holds a blob of the repository.
+    ///
+    /// @throws RegistryFailure 404 if the repository has no such blob
     Path blob(String repository, Digest digest) throws RegistryFailure {
         Path file = content.file(digest);
         if (!Files.exists(blobLink(repository, digest)) || !Files.exists(file)) {
@@ -68,9 +73,9 @@ final class RegistryStorage {
         return file;
     }
 
-    /// Mounts a blob from another repository.
+    /// Links a blob of the repository `from` into another repository, without copying.
     ///
-    /// @return whether the other repository has it
+    /// @return false if `from` does not have the blob
     boolean mount(String repository, String from, Digest digest) throws IOException {
         try (var _ = HeldLock.lock(lock.readLock())) {
             if (!Files.exists(blobLink(from, digest)) || !Files.exists(content.file(digest))) {
@@ -83,7 +88,7 @@ final class RegistryStorage {
 
     /// Turns a finished upload into a blob of the repository.
     ///
-    /// @throws RegistryFailure if its content does not match the digest; the upload is deleted then
+    /// @throws RegistryFailure if the content does not match the digest; the upload is then deleted
     void commit(String repository, String upload, Digest digest) throws IOException, RegistryFailure {
         uploads.finish(upload, digest, draft -> {
             try (var _ = HeldLock.lock(lock.readLock())) {
@@ -93,7 +98,7 @@ final class RegistryStorage {
         });
     }
 
-    /// Removes a blob from the repository, and its content if no other repository has it.
+    /// Removes a blob from the repository, and deletes the content if no other repository links the blob.
     void deleteBlob(String repository, Digest digest) throws IOException, RegistryFailure {
         blob(repository, digest);
         unlinkBlob(repository, digest);
@@ -106,7 +111,9 @@ final class RegistryStorage {
         }
     }
 
-    /// The manifest for a tag or digest.
+    /// Reads a repository's manifest by tag or digest.
+    ///
+    /// @throws RegistryFailure 404 if the manifest is unknown, 400 for an invalid digest
     Manifest manifest(String repository, String selector) throws IOException, RegistryFailure {
         Digest digest = resolve(repository, selector);
         Path file = manifestLink(repository, digest);
@@ -135,7 +142,9 @@ final class RegistryStorage {
         return new RegistryFailure(RegistryFailure.Code.MANIFEST_UNKNOWN, "unknown tag=" + selector);
     }
 
-    /// Stores a manifest whose parts all exist, and sets the tag if it was uploaded with one.
+    /// Stores a manifest, and sets the tag if `selector` is a tag.
+    ///
+    /// @throws RegistryFailure if a blob or manifest that the manifest references is missing
     void put(String repository, String selector, Manifest manifest, Digest digest) throws IOException, RegistryFailure {
         try (var _ = HeldLock.lock(lock.readLock())) {
             requireReferencedContent(repository, manifest);
@@ -174,7 +183,8 @@ final class RegistryStorage {
         }
     }
 
-    /// Removes a tag, or a manifest by digest with all its tags.
+    /// Removes only the tag if `selector` is a tag. For a digest, removes the manifest and all tags that point to
+    /// the manifest.
     void deleteManifest(String repository, String selector) throws IOException, RegistryFailure {
         Manifest manifest = manifest(repository, selector);
         try (var _ = HeldLock.lock(lock.writeLock())) {
@@ -197,7 +207,9 @@ final class RegistryStorage {
         }
     }
 
-    /// All tags of a repository, sorted.
+    /// Returns the sorted tags of a repository.
+    ///
+    /// @throws RegistryFailure 404 if the repository does not exist
     List<String> listTags(String repository) throws IOException, RegistryFailure {
         if (!Files.isDirectory(manifests(repository))) {
             throw new RegistryFailure(RegistryFailure.Code.NAME_UNKNOWN, repository);
@@ -205,11 +217,13 @@ final class RegistryStorage {
         return RegistryFiles.listNames(tags(repository));
     }
 
-    /// All repositories that have a manifest, sorted.
+    /// Returns the sorted names of all repositories that have a manifest.
     List<String> listRepositories() throws IOException {
         return repositoriesWith("/_manifests/");
     }
 
+    /// Returns the sorted names of the repositories that have a file in the link directory `links`, such as
+    /// `/_blobs/`.
     private List<String> repositoriesWith(String links) throws IOException {
         Path all = root.resolve("repositories");
         try (Stream<Path> files = Files.walk(all)) {
@@ -222,7 +236,7 @@ final class RegistryStorage {
         }
     }
 
-    /// The attachments of a manifest, as descriptors (OCI referrers).
+    /// Returns the manifests that are attached to the manifest `subject` (OCI referrers).
     List<Manifest> listReferrers(String repository, Digest subject) throws IOException, RegistryFailure {
         List<Manifest> found = new ArrayList<>();
         for (String name : RegistryFiles.listNames(referrers(repository, subject))) {
@@ -231,9 +245,10 @@ final class RegistryStorage {
         return found;
     }
 
-    /// A manifest of a repository.
+    /// A manifest of a repository, with the facts that garbage collection needs.
     ///
-    /// @param isReferenced whether a tag leads to it, an index contains it, or it is attached to another
+    /// @param isReferenced whether the manifest is tagged, is listed in an index, or is attached to another stored
+    ///     manifest
     private record StoredManifest(Manifest manifest, Digest digest, boolean isReferenced, Instant pushedAt) {
         Stream<Descriptor> blobs() {
             return manifest instanceof Manifest.Image image
@@ -283,7 +298,7 @@ final class RegistryStorage {
         }
     }
 
-    /// Each manifest of each repository, with the sizes of its blobs.
+    /// Lists every manifest of every repository with the sizes of the blobs, for garbage collection.
     List<ImageBudget.Image> images() throws IOException {
         List<ImageBudget.Image> images = new ArrayList<>();
         for (String repository : listRepositories()) {
@@ -296,8 +311,10 @@ final class RegistryStorage {
         return images;
     }
 
-    /// Deletes those of the manifests that nothing holds, all blobs without a manifest, and old uploads. No push
+    /// Deletes the unreferenced manifests among `digests`, all blobs without a manifest, and old uploads. No push
     /// may be in progress.
+    ///
+    /// @return the digests of the deleted manifests
     List<String> collect(Set<String> digests) throws IOException {
         uploads.dropOlderThan(Instant.now().minus(UPLOAD_AGE_MAX));
         List<String> deleted = new ArrayList<>();
@@ -324,6 +341,7 @@ final class RegistryStorage {
         return deleted;
     }
 
+    /// Deletes the content of `digest` unless a repository still links the content.
     private void dropIfUnlinked(Digest digest) throws IOException {
         try (Stream<Path> files = Files.walk(root.resolve("repositories"))) {
             boolean isLinked = files.anyMatch(file ->

@@ -19,23 +19,28 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import org.jspecify.annotations.Nullable;
 
-/// Incomplete uploads, each in a file whose length is the number of received bytes. So they survive a restart.
+/// Stores a registry's incomplete blob uploads. Each upload is a file whose length is the number of received
+/// bytes, so uploads survive a restart.
 ///
-/// The hash is in memory, and is computed again from the file if it does not match the file's length.
+/// The running hash is kept in memory, and is recomputed from the file if the hashed length differs from the
+/// file's length.
 final class Uploads {
     private static final int BUFFER_BYTES = 64 << 10;
-    /// Uploads without new data for this time are deleted.
+    /// The time without new data after which an incomplete upload is deleted.
     private static final Duration IDLE_TIMEOUT = Duration.ofHours(1);
 
     private final Path directory;
     private final ConcurrentMap<String, Upload> openUploads = new ConcurrentHashMap<>();
 
-    /// One upload. Its monitor protects the file and outlives it, so threads that waited for the monitor must check
-    /// the file again.
+    /// The in-memory state of one upload.
+    ///
+    /// The object's monitor guards the upload's file but outlives the file, so a thread that waited for the
+    /// monitor must check again that the file exists.
     private static final class Upload {
         private final MessageDigest hash = Hashes.sha256();
-        /// The number of bytes of the file that `hash` includes; negative after its result was read.
+        /// The number of the file's bytes that `hash` covers; negative after the hash has been finalized.
         private long hashedBytes;
+        /// The thread that is appending to the upload, if any.
         private volatile @Nullable Thread sender;
     }
 
@@ -43,9 +48,9 @@ final class Uploads {
         this.directory = directory;
     }
 
-    /// Begins an upload.
+    /// Creates an empty upload, after deleting uploads that have been idle for too long.
     ///
-    /// @return its id
+    /// @return the new upload's id
     String begin() throws IOException {
         dropOlderThan(Instant.now().minus(IDLE_TIMEOUT));
         String id = UUID.randomUUID().toString();
@@ -53,8 +58,9 @@ final class Uploads {
         return id;
     }
 
-    /// The number of received bytes. Interrupts a sender that is still active: its client asks only after losing
-    /// that connection.
+    /// Returns the number of bytes that an upload has received.
+    ///
+    /// Interrupts a thread that is still appending, because a client asks only after losing that connection.
     long length(String id) throws IOException, RegistryFailure {
         requireUploadFile(id);
         Upload upload = interruptSender(id);
@@ -63,6 +69,7 @@ final class Uploads {
         }
     }
 
+    /// Interrupts any thread that is appending to the upload, and returns the upload's state.
     private Upload interruptSender(String id) {
         Upload upload = openUploads.computeIfAbsent(id, _ -> new Upload());
         Thread before = upload.sender;
@@ -72,11 +79,11 @@ final class Uploads {
         return upload;
     }
 
-    /// Appends bytes.
+    /// Appends a request body to an upload.
     ///
-    /// @param from the sender's assumed position; negative if it does not say
-    /// @return the new number of bytes
-    /// @throws RegistryFailure if the real position differs
+    /// @param from the offset that the client assumes; negative if the client states none
+    /// @return the upload's new length
+    /// @throws RegistryFailure if the upload is unknown or has another length than `from`
     long append(String id, long from, InputStream body) throws IOException, RegistryFailure {
         requireUploadFile(id);
         Upload upload = interruptSender(id);
@@ -105,7 +112,8 @@ final class Uploads {
         }
     }
 
-    /// Deletes the upload if the disk refuses it, because it may be what has filled the disk.
+    /// Writes bytes to an upload's file. Deletes the upload after a disk error, because the upload may have filled
+    /// the disk.
     private void write(String id, FileChannel channel, ByteBuffer bytes) throws IOException {
         try {
             while (bytes.hasRemaining()) {
@@ -120,13 +128,14 @@ final class Uploads {
         }
     }
 
-    /// What to do with a complete upload.
+    /// Receives the file of a complete and verified upload.
     interface Publication {
-        /// Moves the file to its final place.
+        /// Moves the upload's file into the content store.
         void publish(Path file) throws IOException;
     }
 
-    /// Checks a complete upload, makes it durable and passes it on, while nobody can append to it.
+    /// Verifies a complete upload, fsyncs the file and passes the file to `publication`, all under the lock that
+    /// excludes appends.
     ///
     /// @throws RegistryFailure if the content does not match the digest; the upload is deleted
     void finish(String id, Digest digest, Publication publication) throws IOException, RegistryFailure {
@@ -160,8 +169,10 @@ final class Uploads {
         return hash.digest();
     }
 
-    /// Forgets an upload. The monitor is removed after the file: with a second monitor, one thread could write
-    /// while another checks.
+    /// Deletes an upload's file and state.
+    ///
+    /// The monitor is removed after the file: with a second monitor, one thread could write while another
+    /// verifies.
     private void drop(String id) throws IOException {
         Upload upload = interruptSender(id);
         synchronized (upload) {
@@ -170,13 +181,15 @@ final class Uploads {
         }
     }
 
-    /// Deletes an upload that its client cancelled.
+    /// Deletes an upload at the client's request.
+    ///
+    /// @throws RegistryFailure 404 if the upload is unknown
     void cancel(String id) throws IOException, RegistryFailure {
         requireUploadFile(id);
         drop(id);
     }
 
-    /// Deletes uploads without new data since then.
+    /// Deletes the uploads that have received no data since `oldest`.
     void dropOlderThan(Instant oldest) throws IOException {
         for (String id : RegistryFiles.listNames(directory)) {
             try {
@@ -184,12 +197,15 @@ final class Uploads {
                     drop(id);
                 }
             } catch (NoSuchFileException _) {
-                // It has become a blob in the meantime.
+                // The upload has been committed in the meantime.
             }
         }
     }
 
-    /// A file with a second name was handed to the store by a server that was killed before it deleted this name.
+    /// Returns whether an upload's file exists and has a single hard link.
+    ///
+    /// A second link means that a server handed the file to the content store, and was killed before deleting the
+    /// upload's name.
     private static boolean isUnfinished(Path file) throws IOException {
         try {
             return (int) Files.getAttribute(file, "unix:nlink") == 1;

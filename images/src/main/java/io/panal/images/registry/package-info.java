@@ -1,6 +1,7 @@
-/// A registry server by the OCI distribution specification 1.1, which stores everything in one directory.
+/// Implements a registry server according to the OCI distribution specification 1.1, which stores everything in
+/// one directory.
 ///
-/// **Invariant:** content becomes visible only when it is complete, checked and durably on disk.
+/// **Invariant:** content becomes visible only when the content is complete, verified and durably on disk.
 @NullMarked
 package io.panal.images.registry;
 

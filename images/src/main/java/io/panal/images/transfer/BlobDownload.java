@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 
-/// Copies one blob from its origin to a sink, and continues after a broken connection.
+/// Downloads one blob from an [Origin] into a [ContentSink], and resumes after a broken connection.
 final class BlobDownload {
     private static final int BUFFER_BYTES = 128 << 10;
 
@@ -26,7 +26,8 @@ final class BlobDownload {
         this.progressListener = progressListener;
     }
 
-    /// A failure of the sink ends the copy. After a failure of the origin, the origin decides whether to try again.
+    /// Downloads and commits the blob. A failure of the sink is final; after a failure of the origin, the origin
+    /// decides whether to retry.
     void downloadInto(ContentSink sink) throws IOException {
         for (int failures = 1; ; failures++) {
             try (Writer writer = sink.open(blob)) {
@@ -43,7 +44,7 @@ final class BlobDownload {
         }
     }
 
-    /// The origin failed.
+    /// Wraps a failure of the origin, which may be retried, unlike a failure of the sink.
     private static final class OriginFailure extends Exception {
         private static final long serialVersionUID = 1;
         private final IOException reason;

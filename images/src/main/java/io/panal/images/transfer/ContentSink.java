@@ -10,54 +10,59 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// Stores pulled content. It is called from several threads, but one [Puller] never writes the same digest twice at
-/// once.
+/// Stores the blobs and manifests of pulled images. Called from several threads, but one [Puller] never writes the
+/// same digest twice concurrently.
 public interface ContentSink {
-    /// Whether it has this content, complete and checked.
+    /// Returns whether the sink holds the complete and verified content of `digest`.
     boolean has(Digest digest) throws IOException;
 
-    /// As [#has]; a sink that collects garbage also keeps the content until the pull ends.
+    /// Returns whether the sink holds the content, like [#has]. A sink with garbage collection also protects the
+    /// content until the pull ends.
     default boolean retain(Digest digest) throws IOException {
         return has(digest);
     }
 
-    /// The digest to which the name refers, if the whole image is here.
+    /// Returns the digest to which an image name refers locally; empty unless the whole image is in the sink.
     Optional<Digest> current(Reference name) throws IOException;
 
-    /// Begins or continues writing a blob.
+    /// Opens a writer that begins a blob, or resumes a partly written blob.
     Writer open(Descriptor blob) throws IOException;
 
-    /// Unpacks an image's lower layers while the upper ones are on their way, if the sink unpacks at all.
+    /// Unpacks an image's lower layers while the upper layers are still downloading. Does nothing in a sink that
+    /// does not unpack.
     ///
-    /// @param manifest is in the sink
+    /// @param manifest the digest of the image's manifest, which is already in the sink
     default void unpack(Digest manifest, Downloads downloads) throws IOException {}
 
-    /// The configuration and the layers of an image that is being pulled.
+    /// Lets the unpacking thread wait for the configuration and the layers of an image that is being pulled.
     interface Downloads {
-        /// Returns when the blob with this digest is in the sink, complete and checked.
+        /// Blocks until the blob with this digest is in the sink, complete and verified.
         void await(String digest) throws InterruptedIOException;
     }
 
-    /// All content of an image has arrived. Unpacks the rest if the sink does this, and names the image.
+    /// Finishes a pull after all content has arrived: unpacks the remaining layers, if the sink unpacks, and
+    /// records the image's name.
     ///
-    /// @param progress gets `Extracting` of layers; the [Puller] reports everything else
+    /// @param progress a callback for the layers' `Extracting` lines; the [Puller] reports everything else
     void complete(PulledImage image, Consumer<PullProgress> progress) throws IOException;
 
-    /// The content does not match its digest.
+    /// Signals that written content does not match the expected digest.
     final class DigestMismatchException extends IOException {
         private static final long serialVersionUID = 1;
 
+        /// Creates an exception for content that failed the digest verification.
         public DigestMismatchException(String message) {
             super(message);
         }
     }
 
-    /// A blob that is being written. If it is closed without a commit, the written part stays.
+    /// Writes one blob to the sink. Closing without a commit keeps the written part, so that the download can be
+    /// resumed.
     interface Writer extends Closeable {
-        /// The number of bytes written so far, also by an earlier writer.
+        /// Returns the number of the blob's bytes written so far, including the bytes of earlier writers.
         long offset() throws IOException;
 
-        /// Writes the whole buffer.
+        /// Appends all remaining bytes of the buffer to the blob.
         void write(ByteBuffer bytes) throws IOException;
 
         /// Checks the digest, and makes the content durable and visible.
@@ -65,7 +70,8 @@ public interface ContentSink {
         /// @throws DigestMismatchException if the content does not match the digest
         void commit() throws IOException;
 
-        /// Deletes the written bytes because they are wrong. The next writer begins at zero.
+        /// Discards the bytes written so far, which have turned out to be corrupt. The next writer begins at
+        /// offset zero.
         void reset() throws IOException;
     }
 }

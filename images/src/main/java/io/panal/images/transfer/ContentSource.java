@@ -4,11 +4,11 @@ import io.panal.images.reference.Digest;
 import java.io.IOException;
 import java.io.InputStream;
 
-/// Provides content to push; called from several threads.
+/// Provides the blobs and manifests of an image to push, by digest. Called from several threads.
 public interface ContentSource {
-    /// Whether it has this content.
+    /// Returns whether the source can provide the blob or manifest with this digest.
     boolean has(Digest digest) throws IOException;
 
-    /// The bytes from an offset on.
+    /// Opens a stream over a blob or manifest, starting at the byte `offset`.
     InputStream open(Digest digest, long offset) throws IOException;
 }

@@ -10,11 +10,11 @@ import java.util.Optional;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
-/// The parts of an image's configuration that we need from a registry.
+/// Reads the platform from the configuration of an image in a registry.
 final class ImageConfig {
     private ImageConfig() {}
 
-    /// The image's platform; empty for an artifact that is not an image.
+    /// Downloads an image's configuration, and returns the platform; empty for an artifact that is not an image.
     static Optional<Platform> platform(Repository repository, Descriptor config) throws IOException {
         try (InputStream body = repository.blob(config, 0)) {
             JsonNode json = ConfigurationDocument.read(body.readNBytes(ConfigurationDocument.LARGEST_BYTES + 1));

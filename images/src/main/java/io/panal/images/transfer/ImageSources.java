@@ -11,17 +11,19 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/// The places that may have an image: first the mirrors of its registry, then the registry.
+/// Looks for an image first in the registry's mirrors, and then in the registry.
 ///
-/// @param progress gets a line whenever a mirror answers that it is still fetching the image
+/// @param order the pull request, with the image's name and the credentials
+/// @param progress a callback that receives a line whenever a mirror responds that the image is still being
+///     fetched
 record ImageSources(RegistryClient client, Puller.Order order, Consumer<PullProgress> progress) {
     private static final System.Logger LOG = System.getLogger(ImageSources.class.getName());
-    /// A mirror that is fetching an image holds each request for longer than this; one that limits its rate
-    /// does not.
+    /// The response time that distinguishes two kinds of status 429: a mirror that is fetching the image holds
+    /// each request for longer, while a rate-limiting mirror rejects at once.
     private static final Duration HOLD_THRESHOLD = Duration.ofSeconds(2);
-    /// How long to wait for a mirror that is fetching.
+    /// The longest total wait for a mirror that is still fetching the image.
     private static final Duration FETCH_TIMEOUT = Duration.ofMinutes(15);
-    /// How often to ask a mirror that refuses at once.
+    /// The maximum number of attempts at a mirror that rejects requests immediately with status 429.
     private static final int RATE_LIMITED_ATTEMPTS_MAX = 15;
     private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
@@ -29,12 +31,14 @@ record ImageSources(RegistryClient client, Puller.Order order, Consumer<PullProg
         this(client, order, _ -> {});
     }
 
-    /// The work to do with the repository.
+    /// An operation to try on the image's repository in each source.
     interface RepositoryOperation<T> {
+        /// Runs the operation against the repository of one mirror or registry, and returns the result.
         T apply(Repository repository) throws IOException;
     }
 
-    /// The result from the first source that has the image. If none has it, the registry's own error.
+    /// Runs an operation against each mirror and then the registry, and returns the first success. If all sources
+    /// fail, throws the registry's error.
     <T> T tryInOrder(RepositoryOperation<T> operation) throws IOException {
         for (Repository mirror : client.mirrors(order.name())) {
             try {
@@ -46,7 +50,8 @@ record ImageSources(RegistryClient client, Puller.Order order, Consumer<PullProg
         return operation.apply(client.repository(order.name(), order.credentials(), Access.PULL));
     }
 
-    /// The first mirror that has the image, or the registry, whether it has it or not.
+    /// Returns the repository of the first mirror that has the image. Falls back to the registry, without checking
+    /// that the image exists there.
     Repository chooseRepository() throws IOException {
         for (Repository mirror : client.mirrors(order.name())) {
             try {
@@ -67,6 +72,8 @@ record ImageSources(RegistryClient client, Puller.Order order, Consumer<PullProg
                         .formatted(order.name(), mirror.name().domain(), reason.getMessage()));
     }
 
+    /// Runs an operation against a mirror, and retries while the mirror responds with 429 because of a running
+    /// fetch or a rate limit.
     private <T> T retryWhileBusy(Repository mirror, RepositoryOperation<T> operation) throws IOException {
         long startNanos = System.nanoTime();
         for (int refusals = 0; ; ) {

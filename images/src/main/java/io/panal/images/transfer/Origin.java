@@ -7,23 +7,24 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.util.Optional;
 
-/// Provides an image's content for a pull; called from several threads.
+/// Provides an image's manifests and blobs for a pull. Called from several threads.
 public interface Origin {
-    /// The target of a tag or digest; empty if it is unknown before the download.
+    /// Resolves a tag or digest to the manifest's descriptor; empty if the descriptor is not known without
+    /// downloading the manifest.
     Optional<Descriptor> resolve(String selector) throws IOException;
 
-    /// The manifest or index for a tag or digest; a digest is checked.
+    /// Downloads the manifest or index for a tag or digest, and verifies the content if `selector` is a digest.
     Manifest manifest(String selector) throws IOException;
 
-    /// A blob's bytes from an offset on, unchecked.
+    /// Opens a stream over a blob, starting at the byte `offset`. The content is not verified.
     InputStream blob(Descriptor blob, long offset) throws IOException;
 
-    /// The sink has a complete, checked manifest or blob.
+    /// Notifies the origin that the sink now holds a complete and verified manifest or blob.
     void onStored(Descriptor part);
 
-    /// The download of a blob failed, or its content does not match the digest.
+    /// Decides whether to retry a blob whose download failed or did not match the digest.
     ///
-    /// @param failures number of this blob's failures, including this one
+    /// @param failures the number of this blob's failures, including the current failure
     /// @return the delay before the next attempt; empty to give up
     Optional<Duration> retryDelay(Descriptor blob, int failures, IOException reason);
 }

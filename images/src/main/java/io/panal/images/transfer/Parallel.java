@@ -8,14 +8,20 @@ import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/// Runs some blocking jobs at once. The first failure stops the others and is reported.
+/// Runs blocking jobs concurrently on virtual threads. The first failure interrupts the other jobs and is
+/// rethrown.
 public final class Parallel {
     private Parallel() {}
 
+    /// A blocking unit of work, such as the transfer of one layer.
     public interface Job {
+        /// Performs the job. The thread is interrupted if another job fails.
         void run() throws IOException;
     }
 
+    /// Runs the jobs, at most `atOnce` at a time, and waits until all have finished.
+    ///
+    /// @throws IOException the first failure of a job, after the other jobs have been interrupted
     public static void run(int atOnce, List<Job> jobs) throws IOException {
         ExecutorService threads = Executors.newFixedThreadPool(
                 atOnce, Thread.ofVirtual().name("layer-", 0).factory());

@@ -7,7 +7,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// The blobs of one pull that have not arrived yet. Safe for concurrent use.
+/// Tracks the blobs of one pull that are still downloading, so that the unpacking thread can wait for each blob.
+/// Thread-safe.
 final class PendingBlobs implements ContentSink.Downloads {
     private final Set<String> digests = new HashSet<>();
 

@@ -3,7 +3,7 @@ package io.panal.images.transfer;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/// Limits how often a layer's progress is reported.
+/// Reports a layer's transfer progress at most once every 100 ms.
 final class ProgressThrottle {
     private static final long INTERVAL_NANOS = Duration.ofMillis(100).toNanos();
 

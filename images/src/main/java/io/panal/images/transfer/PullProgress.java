@@ -6,40 +6,44 @@ import java.util.Map;
 import java.util.Optional;
 import tools.jackson.databind.json.JsonMapper;
 
-/// One line of docker's progress output.
+/// One line of docker's progress output for a pull or a push.
 ///
-/// @param id the layer (twelve digits) or tag; empty for the whole image
-/// @param status docker's text
-/// @param amount the progress; empty if docker sends an empty `progressDetail` or none
-/// @param isStep whether the line is about one layer, which always has a `progressDetail`
+/// @param id the layer's short id (twelve digits) or the tag; empty for the whole image
+/// @param status docker's status text
+/// @param amount the transferred bytes; empty if docker sends an empty `progressDetail` or none
+/// @param isStep whether the line is about one layer, and so always has a `progressDetail`
 public record PullProgress(Optional<String> id, String status, Optional<Amount> amount, boolean isStep) {
     private static final int BAR_WIDTH = 50;
 
-    /// @param current bytes so far
-    /// @param total bytes in all; zero if unknown
+    /// The progress of one layer's transfer.
+    ///
+    /// @param current the bytes transferred so far
+    /// @param total the total bytes; zero if unknown
     public record Amount(long current, long total) {}
 
-    /// A line about the whole image.
+    /// Creates a status line about the whole image, without an id.
     public static PullProgress line(String status) {
         return new PullProgress(Optional.empty(), status, Optional.empty(), false);
     }
 
-    /// A line about a tag.
+    /// Creates a status line about the tag `id`, such as "Pulling from library/nginx".
     public static PullProgress about(String id, String status) {
         return new PullProgress(Optional.of(id), status, Optional.empty(), false);
     }
 
-    /// A layer reached a state.
+    /// Creates a line that reports a layer's new state, such as "Pull complete".
     public static PullProgress step(String layer, String status) {
         return new PullProgress(Optional.of(layer), status, Optional.empty(), true);
     }
 
-    /// A layer is being transferred.
+    /// Creates a line that reports how many bytes of a layer have been transferred.
+    ///
+    /// @param total the layer's size in bytes; zero if unknown
     public static PullProgress step(String layer, String status, long current, long total) {
         return new PullProgress(Optional.of(layer), status, Optional.of(new Amount(current, total)), true);
     }
 
-    /// JSON for docker's clients, without a line end.
+    /// Serializes this line to the JSON that docker's clients expect, without a line feed.
     public String json() {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("status", status);
@@ -60,7 +64,7 @@ public record PullProgress(Optional<String> id, String status, Optional<Amount> 
         return detail;
     }
 
-    /// `[=====>    ]  32.77kB/1.069MB`, which some clients print unchanged.
+    /// Renders docker's progress bar, such as `[=====> ] 32.77kB/1.069MB`, which some clients print unchanged.
     private static String formatProgressBar(Amount amount) {
         if (amount.total <= 0) {
             return "%8s".formatted(formatSize(amount.current));
@@ -73,7 +77,7 @@ public record PullProgress(Optional<String> id, String status, Optional<Amount> 
         return "[" + arrow + "] " + numbers;
     }
 
-    /// Docker's format for sizes: four digits, powers of a thousand.
+    /// Formats a size like Docker, with four significant digits and powers of a thousand.
     private static String formatSize(long bytes) {
         return Sizes.decimal(bytes, 4);
     }

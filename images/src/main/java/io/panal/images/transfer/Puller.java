@@ -21,10 +21,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/// Copies images from registries to a content store, three layers at once.
+/// Pulls images from registries into a content store, three layers at a time.
 ///
-/// Several pulls may run at once; content that two of them need is downloaded once. Interrupt the calling thread to
-/// cancel a pull.
+/// Several pulls may run concurrently; content that two pulls need is downloaded once. Interrupt the calling
+/// thread to cancel a pull.
 public final class Puller {
     private static final int LAYERS_AT_ONCE = 3;
     private static final int BUFFER_BYTES = 64 << 10;
@@ -32,29 +32,32 @@ public final class Puller {
     private final RegistryClient client;
     private final ContentSink sink;
     private final Substitutes substitutes;
-    /// The digests that are being written; no thread holds two.
+    /// The digests whose content is being written. No thread locks two digests at once.
     private final Set<Digest> lockedDigests = new HashSet<>();
 
+    /// Creates a puller that stores images in `sink`, and fails if the registry is unreachable.
     public Puller(RegistryClient client, ContentSink sink) {
         this(client, sink, Substitutes.NONE);
     }
 
+    /// Creates a puller that stores images in `sink`, and falls back to `substitutes` if the registry is
+    /// unreachable.
     public Puller(RegistryClient client, ContentSink sink, Substitutes substitutes) {
         this.client = client;
         this.sink = sink;
         this.substitutes = substitutes;
     }
 
-    /// An image to pull.
+    /// A request to pull one image.
     ///
-    /// @param name means `latest` without tag and digest
-    /// @param platform the image to choose from an index
+    /// @param name the image's reference; means `latest` without tag and digest
+    /// @param platform the platform to choose from a multi-platform index
     public record Order(Reference name, RegistryCredentials credentials, Platform platform) {
         public Order {
             name = name.withDefaultTag();
         }
 
-        /// For this host's platform.
+        /// Creates a request to pull an image for this host's platform.
         public Order(Reference name, RegistryCredentials credentials) {
             this(name, credentials, Platform.ofHost());
         }
@@ -64,7 +67,8 @@ public final class Puller {
         }
     }
 
-    /// The target and platforms of a name in its registry; stores nothing.
+    /// Looks up an image's manifest descriptor and platforms in the registry, without storing anything. Describes
+    /// the substitute image, if any, when the registry is unreachable.
     ///
     /// @throws RegistryException with the message and status of docker's `/distribution/NAME/json`
     public Resolved resolve(Order order) throws IOException {
@@ -77,7 +81,8 @@ public final class Puller {
         }
     }
 
-    /// The digest of the manifest that a pull would choose for the order's platform; stores nothing.
+    /// Returns the digest of the manifest that a pull would choose for the requested platform, without storing
+    /// anything.
     public Digest resolvePlatformDigest(Order order) throws IOException {
         Origin origin = registry(order);
         try {
@@ -90,11 +95,13 @@ public final class Puller {
         }
     }
 
-    /// All tags of a name's repository.
+    /// Lists all tags of the requested image's repository, from a mirror or the registry.
     public List<String> tags(Order order) throws IOException {
         return new ImageSources(client, order).tryInOrder(Repository::tags);
     }
 
+    /// Returns a locally built substitute for the image, if `failure` means that the registry is unreachable and a
+    /// matching substitute exists.
     private Optional<Substitutes.Substitute> findSubstitute(
             Order order, RegistryException failure, Consumer<PullProgress> progress) throws IOException {
         // A substitute would hide the message that says how to get the real image.
@@ -127,39 +134,46 @@ public final class Puller {
         };
     }
 
-    /// @param target the manifest or index
+    /// The result of looking up an image name in a registry.
+    ///
+    /// @param target the descriptor of the manifest or index
+    /// @param platforms the platforms for which the image is available
     public record Resolved(Descriptor target, List<Platform> platforms) {
         public Resolved {
             platforms = List.copyOf(platforms);
         }
     }
 
-    /// Pulls an image and reports docker's progress in docker's order; `progress` is called from several threads,
-    /// but only by one at a time.
+    /// Pulls an image, and reports the same progress lines in the same order as docker. `progress` is called from
+    /// several threads, but never concurrently.
     ///
-    /// @throws RegistryException with docker's message and status if the registry refuses or does not answer
+    /// @throws RegistryException with docker's message and status if the registry rejects the pull or does not
+    ///     respond
     public PulledImage pull(Order order, Consumer<PullProgress> progress) throws IOException {
         return pull(order, registry(order, progress), progress);
     }
 
-    /// The registry in an image's name; does not connect yet.
+    /// Returns an [Origin] that downloads from the image's registry or a mirror. Does not connect yet.
     public Origin registry(Order order) {
         return registry(order, _ -> {});
     }
 
-    /// The same; `progress` gets a line every few seconds while a mirror is fetching the image.
+    /// Returns an [Origin] that downloads from the image's registry or a mirror. Does not connect yet.
+    ///
+    /// @param progress a callback that receives a line every few seconds while a mirror is fetching the image
     public Origin registry(Order order, Consumer<PullProgress> progress) {
         return new RegistryOrigin(new ImageSources(client, order, progress));
     }
 
-    /// Pulls as [#pull(Order, Consumer)] does, from another origin.
+    /// Pulls an image from a specific origin instead of the image's registry, and otherwise behaves like
+    /// [#pull(Order, Consumer)].
     public PulledImage pull(Order order, Origin origin, Consumer<PullProgress> progress) throws IOException {
         Consumer<PullProgress> synchronizedProgress = new SynchronizedProgress(progress)::accept;
         try {
             return new Pull(order, origin, synchronizedProgress).run();
         } catch (RegistryException failure) {
             Optional<Substitutes.Substitute> found = findSubstitute(order, failure, synchronizedProgress);
-            // An image that the user has loaded or pulled under this name must not give way to a stand-in.
+            // A substitute must not replace an image that the user has loaded or pulled under this name.
             if (found.isPresent()
                     && sink.current(order.name).stream()
                             .allMatch(found.get().manifest().digest()::equals)) {
@@ -169,6 +183,7 @@ public final class Puller {
         }
     }
 
+    /// Copies a substitute image into the sink under the requested name, and reports a successful pull.
     private PulledImage installSubstitute(Order order, Substitutes.Substitute found, Consumer<PullProgress> progress)
             throws IOException {
         progress.accept(PullProgress.line("No registry responds: this is " + found.origin()));
@@ -212,13 +227,14 @@ public final class Puller {
         }
     }
 
-    /// Passes on one line at a time.
+    /// Forwards progress lines from several threads to a callback, one line at a time.
     private record SynchronizedProgress(Consumer<PullProgress> to) {
         synchronized void accept(PullProgress line) {
             to.accept(line);
         }
     }
 
+    /// Executes one pull: resolves the manifest, downloads the missing blobs, and has the sink unpack the layers.
     private final class Pull {
         private final Order order;
         private final Consumer<PullProgress> progress;
@@ -236,7 +252,8 @@ public final class Puller {
             Manifest top = manifest(known, selector);
             progress.accept(PullProgress.about(progressId(), "Pulling from " + order.name.path()));
             Manifest.Image image = selectPlatformManifest(top);
-            // The index stands for its image for this platform.
+            // For the host's platform, the name refers to the index; for another platform, to that platform's
+            // manifest.
             Manifest chosen = order.isForHostPlatform() ? top : image;
             PulledImage pulled = new PulledImage(order.name, chosen.descriptor(), image);
             Digest target = chosen.descriptor().digest();
@@ -258,7 +275,7 @@ public final class Puller {
             return pulled;
         }
 
-        /// The tag or, for a digest, the whole name, as docker shows it.
+        /// Returns the id of docker's "Pulling from" line: the tag or, for a pull by digest, the whole name.
         private String progressId() {
             return order.name.digest().isPresent() ? order.name.familiar() : order.name.selector();
         }
@@ -361,7 +378,8 @@ public final class Puller {
         }
     }
 
-    /// Locks a digest: two writers of one blob would write into the same file.
+    /// Blocks until no other thread writes the blob, and locks the digest. Two writers of one blob would write
+    /// into the same file.
     private void lock(Digest digest) throws InterruptedIOException {
         synchronized (lockedDigests) {
             try {

@@ -14,50 +14,54 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// Copies images from a content store to registries, five layers at once like docker.
+/// Pushes images from a content store to registries, five layers at a time like docker.
 public final class Pusher {
     private static final int LAYERS_AT_ONCE = 5;
 
     private final RegistryClient client;
     private final ContentSource source;
 
+    /// Creates a pusher that reads manifests and blobs from `source`.
     public Pusher(RegistryClient client, ContentSource source) {
         this.client = client;
         this.source = source;
     }
 
-    /// An image to push.
+    /// A request to push one image.
     ///
-    /// @param name repository and tag; without a tag it means `latest`
-    /// @param target the manifest or index to push; parts of an index that the source lacks are omitted
-    /// @param sibling a repository of the same registry that may already have the layers
+    /// @param name the repository and tag; the default tag is `latest`
+    /// @param target the manifest or index to push; images of an index that the source lacks are omitted
+    /// @param sibling a repository of the same registry from which layers may be mounted
     public record Order(
             Reference name, Descriptor target, RegistryCredentials credentials, Optional<Reference> sibling) {
         public Order {
             name = name.withDefaultTag();
         }
 
-        /// Sends all layers.
+        /// Creates a push request that uploads missing layers, without trying to mount layers from another
+        /// repository.
         public Order(Reference name, Descriptor target, RegistryCredentials credentials) {
             this(name, target, credentials, Optional.empty());
         }
     }
 
-    /// Pushes an image and reports docker's progress; `progress` is called from several threads, but only by one at
-    /// a time.
+    /// Pushes an image, and reports docker's progress lines. `progress` is called from several threads, but never
+    /// concurrently.
     ///
-    /// @return the tag's new target
+    /// @return the manifest or index that the tag now refers to
     public Descriptor push(Order order, Consumer<PullProgress> progress) throws IOException {
         progress.accept(PullProgress.line("The push refers to repository [%s]".formatted(order.name.name())));
         return new Push(order, new SynchronizedProgress(progress)::accept).run();
     }
 
+    /// Forwards progress lines from several threads to a callback, one line at a time.
     private record SynchronizedProgress(Consumer<PullProgress> to) {
         synchronized void accept(PullProgress line) {
             to.accept(line);
         }
     }
 
+    /// Executes one push: uploads the missing blobs, then the manifests, and sets the tag.
     private final class Push {
         private final Order order;
         private final Consumer<PullProgress> progress;
@@ -93,6 +97,8 @@ public final class Pusher {
             return self;
         }
 
+        /// Uploads the locally complete images of an index, and returns the manifest to tag: the index, or the
+        /// first image if other images are missing.
         private Manifest pushIndexImages(Manifest.Index index) throws IOException {
             List<Manifest.Image> present = new ArrayList<>();
             for (Descriptor one : index.manifests()) {
@@ -106,8 +112,8 @@ public final class Pusher {
             for (Manifest.Image image : present) {
                 repository.put(image, image.descriptor().digest().toString());
             }
-            // A registry accepts an index only with all its parts. If only one image of it is here, push that
-            // image.
+            // A registry accepts an index only with all listed images. If some are missing locally, tag the first
+            // available image instead.
             return present.size() == index.manifests().size() ? index : present.getFirst();
         }
 

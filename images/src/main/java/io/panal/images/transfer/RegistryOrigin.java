@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// An image in its registry or a mirror, which are contacted when something is first needed.
+/// Provides an image's content from the image's registry or a mirror, and connects lazily at the first use.
 final class RegistryOrigin implements Origin {
     private static final int ATTEMPTS_MAX = 5;
     private static final Duration INITIAL_BACKOFF = Duration.ofMillis(500);
@@ -56,7 +56,8 @@ final class RegistryOrigin implements Origin {
         // Registries need no notification.
     }
 
-    /// If a registry refuses a request, it will refuse it again.
+    /// Returns an exponential backoff, for up to five attempts. Returns empty at once if the registry rejected the
+    /// request, because a retry would be rejected too.
     @Override
     public Optional<Duration> retryDelay(Descriptor blob, int failures, IOException reason) {
         boolean isFinal =

@@ -6,8 +6,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// Reports the steps of making a substitute, and repeats a long one: Testcontainers 2.0 cancels a pull after 30 s
-/// without a line that has a `progressDetail`.
+/// Reports the steps of building a substitute image as pull progress, and repeats the current step every three
+/// seconds.
+///
+/// Testcontainers 2.0 cancels a pull after 30 s without a line that has a `progressDetail`.
 final class SubstituteBuildProgress implements AutoCloseable {
     private static final Executor REPEAT_EXECUTOR =
             CompletableFuture.delayedExecutor(3, TimeUnit.SECONDS, Thread::startVirtualThread);
@@ -18,7 +20,9 @@ final class SubstituteBuildProgress implements AutoCloseable {
     private String step = "";
     private boolean isClosed;
 
-    /// @param id the id of the lines; a terminal shows only the last line of each
+    /// Creates a reporter that stays silent until the first step.
+    ///
+    /// @param id the id of the progress lines; a terminal shows only the last line of each id
     SubstituteBuildProgress(String id, Consumer<PullProgress> progress) {
         this.id = id;
         this.progress = progress;

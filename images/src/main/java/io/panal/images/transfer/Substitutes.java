@@ -6,19 +6,21 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// Replacements for images while no registry answers.
+/// Provides locally built replacements for images while no registry is reachable.
 @FunctionalInterface
 public interface Substitutes {
-    /// No replacements.
+    /// Provides no replacement for any image, so that a pull fails if the registry is unreachable.
     Substitutes NONE = (_, _) -> Optional.empty();
 
-    /// @param manifest the manifest of the image, in the content store
-    /// @param origin describes the replacement to the user in one line
+    /// A locally available image that replaces an image of an unreachable registry.
+    ///
+    /// @param manifest the image's manifest in `content`
+    /// @param origin a one-line description of the replacement for the user
     record Substitute(ContentSource content, Descriptor manifest, String origin) {}
 
-    /// The replacement for this image.
+    /// Returns the replacement for an image; empty if none is defined for the name.
     ///
-    /// @param progress gets a short line for each step, if the replacement has to be made first
-    /// @throws IOException if there should be one but it is not available, with a message for the user
+    /// @param progress a callback that receives a short line for each step, if the replacement must be built first
+    /// @throws IOException if a replacement is defined but not available, with a message for the user
     Optional<Substitute> find(Reference name, Consumer<String> progress) throws IOException;
 }

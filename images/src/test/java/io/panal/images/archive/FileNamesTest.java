@@ -16,6 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Verifies that file names with arbitrary bytes, including invalid UTF-8, survive the conversion to strings,
+/// paths and tar entries.
 class FileNamesTest {
     @ParameterizedTest(name = "{0} is shown as {1}")
     @CsvSource({

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
+/// Verifies that all instances of [ListBudget] share a limit, so that concurrent lists cannot exhaust the heap.
 class ListBudgetTest {
     @Test
     void concurrentListsFailBeforeTheyFillTheHeap() throws IOException {

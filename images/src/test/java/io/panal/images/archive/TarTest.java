@@ -20,6 +20,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/// Verifies [TarWriter] and [TarReader]: round trips, compatibility with the system's `tar`, and malformed
+/// archives.
 class TarTest {
     private static final Instant MODIFIED_AT = Instant.parse("2026-01-02T03:04:05Z");
     private static final String LONG_NAME = "a/very/long/" + "name/".repeat(30) + "fiché";

@@ -16,7 +16,7 @@ import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Somebody on the network answers in place of a public registry.
+/// Verifies that the registry client sends no request to a man in the middle that impersonates a public registry.
 class ImpostorTest {
     private static final char[] PASSWORD = "password".toCharArray();
 
@@ -32,7 +32,7 @@ class ImpostorTest {
         });
         impostor.start();
         try {
-            // Java leads this address to the host itself, and the client does not count it as private.
+            // Java maps this address to the local host, and the client does not treat the address as private.
             assertThatIOException().isThrownBy(() -> resolveTag("0.0.0.0", impostor)).withMessageContaining("certificate");
             assertThat(requests).hasValue(0);
 

@@ -7,11 +7,13 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Verifies which registries may be used without a valid TLS certificate.
 class InsecureRegistriesTest {
     private static final InsecureRegistries REGISTRIES =
             new InsecureRegistries(List.of("registry.example.com:5000", "10.1.0.0/16"));
 
-    /// A manipulated DNS answer leads `registry-1.docker.io` to a private address.
+    /// Verifies that a public registry name requires a certificate even at a private address, because a spoofed
+    /// DNS response could point `registry-1.docker.io` to such an address.
     @ParameterizedTest(name = "{0} at {1}: {2}")
     @CsvSource({
         "registry-1.docker.io, 192.168.1.66, false",

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+/// Verifies the parsing of a registry's `WWW-Authenticate` header.
 class LoginChallengeTest {
     @Test
     void aLongValueIsRead() {

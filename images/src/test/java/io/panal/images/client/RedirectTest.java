@@ -22,8 +22,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Verifies that the registry client validates redirects and other URLs from a registry, and leaks no credentials
+/// to other hosts.
 class RedirectTest {
-    /// Public registries store blobs on other hosts, which refuse requests with a login.
+    /// Verifies that a redirect to another host drops the `Authorization` header. Public registries store blobs on
+    /// other hosts, which reject requests with credentials.
     @Test
     void credentialsAreNotSentToARedirectedBlobHost() throws Exception {
         AtomicReference<Optional<String>> receivedAuthorization = new AtomicReference<>();

@@ -43,7 +43,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tested with Debian's docker-registry, which checks tokens itself.
+/// Verifies basic and bearer token authentication against Debian's docker-registry, which validates the tokens
+/// itself.
 class ScopeLoginTest {
     private static final String HTPASSWD = "ann:$2y$04$3hsC07e8HXeObOMhtpEtnOEScl6ssc3JbhmPFV4cqrZ59ah1JSLka\n";
     private static final Password ANN = new Password("ann", "s3cret");
@@ -174,8 +175,8 @@ class ScopeLoginTest {
         }
     }
 
-    /// Signs tokens according to the distribution project's specification, for one user, and only with the
-    /// requested rights.
+    /// A registry token server for tests. Signs tokens according to the distribution project's specification, for
+    /// a single user, and only with the requested rights.
     private static final class TokenServer implements AutoCloseable {
         private static final Base64.Encoder BASE64 = Base64.getUrlEncoder().withoutPadding();
 
@@ -197,7 +198,8 @@ class ScopeLoginTest {
             return "http://127.0.0.1:" + server.getAddress().getPort() + "/token";
         }
 
-        /// A self-signed certificate for the signing key, which the registry trusts.
+        /// Creates a self-signed certificate for the token signing key, and returns the PEM text for the
+        /// registry to trust.
         String createCertificate(Path directory) throws Exception {
             Path key = directory.resolve("key.pem");
             String body = Base64.getMimeEncoder(64, new byte[] {'\n'})

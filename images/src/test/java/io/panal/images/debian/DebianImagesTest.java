@@ -30,6 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
+/// Verifies that the substitute images that Panal builds from Debian packages, such as nginx and postgres, run
+/// like the public images.
 @RequiresRoot
 class DebianImagesTest {
     private static final List<Path> ROOTS = new ArrayList<>();
@@ -46,7 +48,8 @@ class DebianImagesTest {
         nginx = DebianImages.nginx(cache, _ -> {});
     }
 
-    /// JUnit would print a warning for every link that leads out of its directory.
+    /// Deletes the unpacked root file systems before JUnit does. JUnit would print a warning for every symlink
+    /// that points outside the temporary directory.
     @AfterAll
     static void removeRoots() throws Exception {
         for (Path root : ROOTS) {
@@ -76,7 +79,7 @@ class DebianImagesTest {
     void aCachedImageDoesNotWaitForAnotherImagesBuild() throws Exception {
         List<OciLayout> found = new ArrayList<>();
         try (var other = Executors.newVirtualThreadPerTaskExecutor()) {
-            // The first step stops the making, after another thread has asked for the stored image.
+            // The first progress callback cancels the build, after another thread has fetched the cached image.
             assertThatThrownBy(() -> DebianImages.find("library/postgres", "latest", cache, _ -> {
                         assertThat(other.submit(() -> found.add(DebianImages.nginx(cache, _ -> {}))))
                                 .succeedsWithin(30, TimeUnit.SECONDS);
@@ -87,7 +90,8 @@ class DebianImagesTest {
         assertThat(found.getFirst().manifest()).isEqualTo(nginx.manifest());
     }
 
-    /// Replaces the site's file, as users of the public image do.
+    /// Verifies that nginx serves a site that replaces `default.conf`, because users of the public image replace
+    /// that file.
     @Test
     void aCustomDefaultConfIsServed() throws Exception {
         String output = runInChroot(unpack(nginx), """
@@ -207,7 +211,8 @@ class DebianImagesTest {
                         "no public registry responds, and for nginx only version 1\\.[0-9.]+ is available here, not 0\\.9");
     }
 
-    /// The large images are made once for all tests and the lab, and again when their recipe changes.
+    /// Returns an image from the host's shared cache, and builds the image if necessary. The large images are
+    /// built once for all tests and the lab, and again when the recipe changes.
     private static OciLayout cachedImage(String name, String tag) throws Exception {
         return DebianImages.find("library/" + name, tag, Path.of("/var/cache/panal/images"), _ -> {})
                 .orElseThrow();
@@ -242,7 +247,8 @@ class DebianImagesTest {
         return root;
     }
 
-    /// Runs a script in new namespaces with this directory as root. All of its processes end with it.
+    /// Runs a shell script in new namespaces with `root` as the root directory, and returns the output. All child
+    /// processes end with the script.
     private static String runInChroot(Path root, String script) throws Exception {
         String setupScript =
                 "ip link set lo up && ip address add 10.9.9.9/32 dev lo && mount --rbind /dev \"$0/dev\" && mount -t proc proc \"$0/proc\""

@@ -10,14 +10,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/// A program for comparison: from the path, or unpacked from Debian's package without installing it.
+/// Provides a reference program for comparisons in tests: from `PATH`, or unpacked from the Debian package without
+/// installation.
 public final class DebianTool {
     private static final Path TOOLS_DIRECTORY = Path.of("target/tools").toAbsolutePath();
     private static final List<String> EXCLUDED_PACKAGES = List.of("libc6", "libc-bin", "dpkg", "debconf", "tar", "base-files");
 
     private DebianTool() {}
 
-    /// Prepares a process without input.
+    /// Returns a process builder for the program, with empty stdin and with stderr merged into stdout. Unpacks the
+    /// Debian package of the same name if the program is not on `PATH`.
     public static ProcessBuilder process(String name, String... arguments) throws IOException {
         List<String> words = new ArrayList<>(List.of(name));
         words.addAll(List.of(arguments));

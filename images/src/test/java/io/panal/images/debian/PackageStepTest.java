@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/// Verifies that the copy of Debian's JDK in a substitute image does not depend on symlinks to the host's files.
 class PackageStepTest {
     @Test
     void aCopyOfDebiansJdkIsSelfContained(@TempDir Path place) throws IOException {

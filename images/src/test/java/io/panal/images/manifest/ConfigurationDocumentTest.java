@@ -7,6 +7,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import org.junit.jupiter.api.Test;
 
+/// Verifies that an image configuration with more than 500 layers, the most that the kernel can stack, is
+/// rejected.
 class ConfigurationDocumentTest {
     private static byte[] withLayers(int count) {
         return "{\"RootFS\": {\"diff_ids\": [%s]}}"

@@ -7,6 +7,7 @@ import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Verifies which variant of a multi-platform image is chosen for a requested platform.
 class PlatformTest {
     @ParameterizedTest(name = "{0} takes {2} of {1}")
     @CsvSource(delimiter = '|', textBlock = """

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/// Verifies that the registry mirror rejects an image that exceeds the size limit or would fill the disk.
 class MirrorDiskLimitsTest {
     @TempDir
     private Path disk;

@@ -36,10 +36,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/// Verifies pulls through a pull-through registry mirror, and pulls that fall back to a locally built substitute
+/// image.
 class MirrorTest {
     private static final InetSocketAddress ANY_LOOPBACK_PORT = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
-    /// Made before this class's plain HTTP client, which would fix the JDK's settings for all later tests.
+    /// The settings for outbound connections without a proxy. Created before this class's plain HTTP client, which
+    /// would freeze the JDK's settings for all later tests.
     private static final OutboundSettings DIRECT = OutboundSettings.direct();
 
     @TempDir
@@ -147,7 +150,8 @@ class MirrorTest {
         assertThat(store.names).containsEntry(order.name(), loaded);
     }
 
-    /// A failed download is tried again, and the client gets an answer in the meantime.
+    /// Verifies that the mirror retries a failed upstream download, and that the client gets a response in the
+    /// meantime.
     @Test
     void aMirrorRetriesAFailedUpstreamOnTheNextRequest() throws Exception {
         AtomicInteger upstreamCalls = new AtomicInteger();
@@ -169,7 +173,8 @@ class MirrorTest {
         }
     }
 
-    /// The client gets the registry's answer, not the mirror's.
+    /// Verifies that a pull falls back to the registry, so that the client gets the registry's error and not the
+    /// mirror's error.
     @Test
     void anImageMissingFromTheMirrorIsRequestedFromTheRegistry() throws Exception {
         try (RegistryServer mirror = RegistryServer.start(ANY_LOOPBACK_PORT, directory, Upstream.NONE);

@@ -39,12 +39,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A registry with a private authority, client certificates, or a proxy before it.
+/// Verifies access to a registry that has a private CA, requires client certificates, or is behind an HTTP proxy.
 @RequiresPrograms("openssl")
 class CompanyRegistryTest {
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
-    /// On all addresses: Java connects to 0.0.0.0 at the address of the host's name, which is 127.0.1.1 on Debian.
+    /// The bind address of the test servers: a free port on all addresses. Java connects to 0.0.0.0 at the address
+    /// of the host's name, which is 127.0.1.1 on Debian.
     private static final InetSocketAddress ANY_PORT = new InetSocketAddress(0);
 
     private static final String PROXY_CREDENTIALS = "Basic YW5uOm1AcmtlciE=";
@@ -95,7 +96,7 @@ class CompanyRegistryTest {
     @ParameterizedTest
     @ValueSource(strings = {"certs.d/%s/any.crt", "bundle.pem", "second/any"})
     void aCaIsTrustedOnlyWhileItsFileContainsIt(String place) throws Exception {
-        // Java leads this address to the host itself, and the client does not count it as private.
+        // Java maps this address to the local host, and the client does not treat the address as private.
         String name = "0.0.0.0:" + startRegistry(false, this::respondOk);
         RegistryClient client = client(Map.of());
         assertThatIOException()
@@ -240,7 +241,10 @@ class CompanyRegistryTest {
         exchange.sendResponseHeaders(200, -1);
     }
 
-    /// @return its port
+    /// Starts a fake HTTPS registry with a certificate of the private CA.
+    ///
+    /// @param wantsCertificate whether the registry requires a client certificate
+    /// @return the registry's port
     private int startRegistry(boolean wantsCertificate, Responder response) throws IOException {
         var context = TlsContexts.of(
                 Optional.of(TlsContexts.keys(certificateDirectory.resolve("server.cert"), certificateDirectory.resolve("server.key"))),
@@ -268,7 +272,10 @@ class CompanyRegistryTest {
         return server.getAddress().getPort();
     }
 
-    /// Starts a proxy for Ann, for which every name means this host.
+    /// Starts an HTTP proxy that requires the password of the user `ann`, and that resolves every name to this
+    /// host.
+    ///
+    /// @return the proxy's port
     private int startProxy() throws IOException {
         var listener = new ServerSocket(0, 0, LOOPBACK);
         opened.add(listener);
@@ -318,7 +325,7 @@ class CompanyRegistryTest {
         void run() throws IOException;
     }
 
-    /// The work ends when its socket closes.
+    /// Runs a task on a virtual thread, and ignores exceptions. The task ends when the task's socket is closed.
     private static void runInBackground(SocketTask work) {
         Thread.ofVirtual().start(new FutureTask<>(() -> {
             work.run();

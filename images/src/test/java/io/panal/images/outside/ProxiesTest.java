@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Verifies how `HTTP_PROXY`, `HTTPS_PROXY` and `NO_PROXY` select a proxy, and that proxy passwords are masked.
 class ProxiesTest {
     private static final Proxies PROXIES = new Proxies(Map.of(
             "https_proxy", "http://proxy.example:3128",

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Verifies that image references are parsed and normalized as in Docker.
 class ReferenceTest {
     private static final String DIGEST = "sha256:e946dd833dd124fe3380cea472bbdc230821b7d560dc8f6c93089e3471043ef7";
 

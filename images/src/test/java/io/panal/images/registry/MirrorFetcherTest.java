@@ -10,11 +10,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+/// Verifies that the registry mirror cancels an upstream download that exceeds the timeout.
 class MirrorFetcherTest {
     @TempDir
     private Path directory;
 
-    /// Clients that wait get the existing image, and a new request starts a new download.
+    /// Verifies that a hanging upstream download is interrupted. Waiting clients then get the existing image, and
+    /// a new request starts a new download.
     @Test
     @Timeout(60)
     void anUpstreamDownloadThatNeverEndsIsCancelled() throws Exception {

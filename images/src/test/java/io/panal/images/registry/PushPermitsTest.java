@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What strangers, and those who have overheard a permit, can do with a restricted registry.
+/// Verifies that a restricted registry limits untrusted clients, including clients that have intercepted a push
+/// permit.
 @Timeout(30)
 class PushPermitsTest {
     private static final String PERMITTED_MANIFEST =

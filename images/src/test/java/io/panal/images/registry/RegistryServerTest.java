@@ -45,6 +45,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Verifies the built-in registry's implementation of the OCI distribution API, including resumed uploads and
+/// malformed HTTP requests.
 class RegistryServerTest {
     private static final InetSocketAddress ANY_LOOPBACK_PORT = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
@@ -299,7 +301,8 @@ class RegistryServerTest {
         assertThat(text(send("GET", baseUrl + "/v2/_catalog"))).contains("\"repositories\":[]");
     }
 
-    /// Docker's daemon sends requests in this way: a read then returns a chunk's header without any content.
+    /// Verifies an upload in which a read returns a chunk's header without any content. Docker's daemon sends
+    /// requests in this way.
     @Test
     void aChunkHeaderMayArriveWithoutItsData() throws Exception {
         byte[] blob = random(200_000);
@@ -453,7 +456,8 @@ class RegistryServerTest {
         return bytes;
     }
 
-    /// A server in a separate process, which the test kills.
+    /// The main class of a registry server in a separate process, which the test kills. Prints the port, and runs
+    /// until stdin is closed.
     static final class ServerProgram {
         private ServerProgram() {}
 

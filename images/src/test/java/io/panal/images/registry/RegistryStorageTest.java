@@ -16,14 +16,15 @@ import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/// Verifies that [RegistryStorage] never stores a blob with a wrong digest when an append races with the commit.
 class RegistryStorageTest {
     private static final int ROUNDS = 100;
 
     @TempDir
     Path directory;
 
-    /// Either is correct, depending on who comes first: the blob without the late bytes, or an error for the wrong
-    /// digest.
+    /// Verifies that a concurrent append cannot corrupt a committed blob. Depending on the race, either result is
+    /// correct: the blob without the late bytes, or an error for the wrong digest.
     @Test
     void aBlobMatchesItsDigestDespiteAnAppendDuringTheCommit() throws Exception {
         RegistryStorage storage = RegistryStorage.open(directory, new ContentFiles(directory.resolve("blobs")));

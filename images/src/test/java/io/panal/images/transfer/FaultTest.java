@@ -35,6 +35,8 @@ import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/// Verifies image pulls and pushes under faults: cut connections, corrupt blobs, concurrent pulls and an
+/// unresponsive registry.
 class FaultTest {
     @TempDir
     Path directory;

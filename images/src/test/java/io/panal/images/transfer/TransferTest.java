@@ -28,6 +28,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/// Verifies [Pusher] and [Puller] against the built-in registry, including Docker's progress lines and error
+/// messages.
 class TransferTest {
     @TempDir
     Path directory;

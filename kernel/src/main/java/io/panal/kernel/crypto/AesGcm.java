@@ -20,9 +20,10 @@ import javax.crypto.ShortBufferException;
 import javax.crypto.spec.GCMParameterSpec;
 import org.jspecify.annotations.Nullable;
 
-/// The JCA implementation of AES-GCM with 12-byte nonces and 16-byte tags, the parameters that TLS uses.
+/// Implements the JCA cipher AES-GCM with OpenSSL, for 12-byte nonces and 16-byte tags, the parameters that TLS
+/// uses.
 ///
-/// The first `init` refuses other parameters; `Cipher` then chooses the JDK's implementation.
+/// The first `init` rejects other parameters; `Cipher` then chooses the JDK's implementation.
 final class AesGcm extends CipherSpi {
     private static final int NONCE_BYTES = 12;
     private static final int TAG_BYTES = 16;
@@ -33,8 +34,8 @@ final class AesGcm extends CipherSpi {
     private byte[] nonce = {};
     private boolean encrypts;
     private boolean isInitialized;
-    /// Input of earlier updates. All input is processed at the end, because decrypted data is secret until its tag
-    /// is verified.
+    /// The input of earlier `update` calls. All input is processed in `doFinal`, because decrypted data must not
+    /// be released before the tag is verified.
     private final ByteArrayOutputStream bufferedInput = new ByteArrayOutputStream(0);
 
     @Override
@@ -149,7 +150,9 @@ final class AesGcm extends CipherSpi {
         return size;
     }
 
-    /// @param output exactly as long as the result
+    /// Encrypts or decrypts the buffered input followed by `last`, and appends or verifies the tag.
+    ///
+    /// @param output a segment with exactly the result's length
     private void finish(MemorySegment last, MemorySegment output) throws AEADBadTagException {
         checkReady();
         isInitialized = false;

@@ -30,17 +30,19 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.util.IPAddress;
 
-/// Makes X.509 certificates with new keys of P-256.
+/// Issues X.509 certificates for newly generated ECDSA keys on the curve P-256.
 public final class Certificates {
-    /// Before this program existed, so that no wrong clock makes a certificate of the future.
+    /// The start of every certificate's validity. The date precedes Panal's existence, so that no wrong clock
+    /// produces a certificate that is not yet valid.
     private static final Instant NOT_BEFORE = Instant.parse("2025-01-01T00:00:00Z");
 
-    /// RFC 5280, 4.1.2.5: no expiry.
+    /// The end date that marks a certificate without expiry (RFC 5280, 4.1.2.5).
     public static final Instant NO_EXPIRY = Instant.parse("9999-12-31T23:59:59Z");
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private Certificates() {}
 
+    /// Creates a key and a self-signed CA certificate that never expires and cannot sign intermediate CAs.
     public static TlsContexts.CertifiedKey createCa(String name) throws IOException {
         return issue(
                 name,
@@ -51,13 +53,15 @@ public final class Certificates {
                         Extension.create(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign))));
     }
 
-    /// Signed by itself.
+    /// Creates a key and a self-signed TLS client certificate that is valid until `end`.
     public static TlsContexts.CertifiedKey client(String name, Instant end) throws IOException {
         var usage = new ExtendedKeyUsage(KeyPurposeId.id_kp_clientAuth);
         return issue(name, Optional.empty(), end, List.of(Extension.create(Extension.extendedKeyUsage, false, usage)));
     }
 
-    /// @param hosts names and IP addresses
+    /// Creates a key and a TLS server certificate that `ca` signs and that is valid until `end`.
+    ///
+    /// @param hosts the DNS names and IP addresses for the subject alternative names
     public static TlsContexts.CertifiedKey server(
             Collection<String> hosts, TlsContexts.CertifiedKey ca, Instant end) throws IOException {
         var names = new GeneralNames(hosts.stream()
@@ -74,7 +78,7 @@ public final class Certificates {
                         Extension.create(Extension.subjectAlternativeName, false, names)));
     }
 
-    /// SHA-256 of the public key, in hex.
+    /// Returns the SHA-256 hash of a certificate's public key, in hexadecimal digits.
     public static String fingerprint(X509Certificate certificate) {
         try {
             return HexFormat.of()
@@ -85,6 +89,7 @@ public final class Certificates {
         }
     }
 
+    /// Generates a key pair and a certificate, which is self-signed if `issuer` is empty.
     private static TlsContexts.CertifiedKey issue(
             String name, Optional<TlsContexts.CertifiedKey> issuer, Instant end, List<Extension> extensions)
             throws IOException {

@@ -11,18 +11,20 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSocket;
 
-/// A client's TLS handshake in a new process, in which no code is compiled yet.
+/// Performs a client's TLS handshake quickly in a newly started JVM, in which no code is JIT-compiled yet.
 ///
-/// Avoids three things that take two thirds of the JDK's handshake: creating a key for each family of curves,
-/// computing a curve's table at its first use, and reading all public authorities to check a host name.
+/// Avoids three steps that take two thirds of the JDK's handshake: generating a key for each family of curves,
+/// computing a curve's table at first use, and loading all public CAs to verify a host name.
 public final class ColdStartHandshake {
     private static final String CURVE = "secp256r1";
-    /// Only one family, because the JDK creates a key for each.
+    /// The elliptic curves that the handshake offers. All belong to one family, because the JDK generates a key
+    /// for each family.
     private static final String[] CURVES = {CURVE, "secp384r1", "secp521r1"};
 
     private ColdStartHandshake() {}
 
-    /// Computes the curve's table in another thread. Call this before reading the certificates and connecting.
+    /// Precomputes the JDK's table for the curve P-256 on a background thread. Should be called before reading the
+    /// certificates and connecting.
     public static void prepare() {
         Thread.ofPlatform().daemon().name("curve").start(ColdStartHandshake::warmUpCurve);
     }
@@ -37,7 +39,8 @@ public final class ColdStartHandshake {
         }
     }
 
-    /// Encrypts a connection to any server that the context trusts, without checking its name.
+    /// Starts TLS on a connected socket, and accepts any server that the context trusts, without verifying the
+    /// host name.
     public static SSLSocket connectWithoutHostCheck(SSLContext context, Socket plain, String host) throws IOException {
         var socket = (SSLSocket) context.getSocketFactory().createSocket(plain, host, plain.getPort(), true);
         SSLParameters parameters = socket.getSSLParameters();
@@ -47,9 +50,9 @@ public final class ColdStartHandshake {
         return socket;
     }
 
-    /// Encrypts a connection to a server whose certificate contains the host's name.
+    /// Starts TLS on a connected socket, and verifies that the server's certificate is valid for the host.
     ///
-    /// @param host a name or an address
+    /// @param host a DNS name or an IP address
     /// @throws SSLPeerUnverifiedException if the certificate is for other names, with the docker client's message
     public static SSLSocket connect(SSLContext context, Socket plain, String host) throws IOException {
         SSLSocket socket = connectWithoutHostCheck(context, plain, host);

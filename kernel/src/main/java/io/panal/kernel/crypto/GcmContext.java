@@ -9,7 +9,8 @@ import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 
-/// OpenSSL's context of one AES-GCM cipher (`EVP_EncryptInit(3)`). The garbage collector frees it with this object.
+/// Wraps OpenSSL's native context of one AES-GCM cipher (`EVP_EncryptInit(3)`). The native memory is freed when
+/// this object is garbage collected.
 final class GcmContext {
     private static final int EVP_CTRL_GCM_GET_TAG = 0x10;
     private static final int EVP_CTRL_GCM_SET_TAG = 0x11;
@@ -33,8 +34,8 @@ final class GcmContext {
     private static final MemorySegment AES_256 = algorithm("EVP_aes_256_gcm");
 
     private final MemorySegment context;
-    /// OpenSSL writes the length of its output here. It always equals the input's length, because GCM buffers
-    /// nothing.
+    /// The out parameter in which OpenSSL stores the output's length. The value always equals the input's length,
+    /// because GCM buffers nothing.
     private final MemorySegment outputLength = MemorySegment.ofArray(new int[1]);
 
     GcmContext() {
@@ -75,7 +76,7 @@ final class GcmContext {
         init(algorithm, MemorySegment.ofArray(key), nonce, encrypts ? 1 : 0);
     }
 
-    /// Begins the next message with the same key.
+    /// Begins the next message with a new nonce, and keeps the key and the direction.
     void restart(byte[] nonce) {
         init(MemorySegment.NULL, MemorySegment.NULL, nonce, -1);
     }
@@ -89,7 +90,8 @@ final class GcmContext {
         }
     }
 
-    /// Adds data that is authenticated but not encrypted. Call it before the message's content.
+    /// Adds associated data (AAD), which is authenticated but not encrypted. Must be called before the message's
+    /// content.
     void authenticate(MemorySegment bytes) {
         update(bytes, MemorySegment.NULL);
     }
@@ -107,7 +109,9 @@ final class GcmContext {
         }
     }
 
-    /// @param output 16 bytes longer than the input, for the tag; may be the same memory
+    /// Encrypts a whole message, and appends the authentication tag.
+    ///
+    /// @param output a segment 16 bytes longer than the input, for the tag; may be the same memory
     void encrypt(MemorySegment input, MemorySegment output) {
         long length = input.byteSize();
         update(withoutOverlap(input, output), output.asSlice(0, length));
@@ -120,8 +124,10 @@ final class GcmContext {
         }
     }
 
-    /// @param input ends with the tag
-    /// @param output 16 bytes shorter than the input; may be the same memory; all zeros if the tag is wrong
+    /// Decrypts a whole message, and returns whether the authentication tag is valid.
+    ///
+    /// @param input the ciphertext followed by the tag
+    /// @param output a segment 16 bytes shorter than the input; may be the same memory; zeroed if the tag is wrong
     boolean decrypt(MemorySegment input, MemorySegment output) {
         long length = input.byteSize() - TAG_BYTES;
         MemorySegment tag = MemorySegment.ofArray(input.asSlice(length).toArray(JAVA_BYTE));
@@ -139,8 +145,8 @@ final class GcmContext {
         }
     }
 
-    /// OpenSSL accepts identical input and output memory, or memory that does not overlap; else this copies the
-    /// input.
+    /// Returns a copy of the input if input and output partly overlap, and otherwise the input. OpenSSL accepts
+    /// only identical or disjoint memory.
     private static MemorySegment withoutOverlap(MemorySegment input, MemorySegment output) {
         return input.address() != output.address()
                         && input.asOverlappingSlice(output).isPresent()

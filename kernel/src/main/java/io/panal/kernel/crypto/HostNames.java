@@ -8,13 +8,12 @@ import java.util.List;
 import java.util.Locale;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
-/// The hosts for which a certificate is valid, by its alternative names only. As in Go, the common name does not
-/// count.
+/// Verifies host names against a certificate's subject alternative names. As in Go, the common name is ignored.
 ///
-/// The JDK's own check first reads 150 public authorities to decide whether a wildcard is too wide.
+/// Replaces the JDK's check, which first loads 150 public CAs to decide whether a wildcard is too wide.
 ///
-/// @param names the names of domains, in lower case
-/// @param addresses the addresses in the JDK's format
+/// @param names the DNS names, in lower case
+/// @param addresses the IP addresses
 record HostNames(List<String> names, List<InetAddress> addresses) {
     private static final int SAN_TYPE_DNS_NAME = 2;
     private static final int SAN_TYPE_IP_ADDRESS = 7;
@@ -43,7 +42,9 @@ record HostNames(List<String> names, List<InetAddress> addresses) {
         return new HostNames(names, addresses);
     }
 
-    /// @param host a name or an address; case and a final dot do not matter
+    /// Returns whether the certificate is valid for a host.
+    ///
+    /// @param host a DNS name or an IP address; case and a trailing dot are ignored
     boolean matches(String host) {
         if (isLiteral(host)) {
             return addresses.contains(InetAddress.ofLiteral(host));
@@ -53,7 +54,7 @@ record HostNames(List<String> names, List<InetAddress> addresses) {
         return names.stream().anyMatch(pattern -> matchesPattern(pattern, name));
     }
 
-    /// The docker client's message for a host that is not included.
+    /// Returns the docker client's error message for a host that the certificate does not cover.
     String mismatchMessage(String host) {
         boolean literal = isLiteral(host);
         List<String> valid =
@@ -70,7 +71,8 @@ record HostNames(List<String> names, List<InetAddress> addresses) {
         return host.indexOf(':') >= 0 || host.matches("[0-9.]+");
     }
 
-    /// A star stands for exactly one label, the first.
+    /// Returns whether a DNS name matches a name of the certificate, where a leading `*` stands for exactly one
+    /// label.
     private static boolean matchesPattern(String pattern, String name) {
         if (!pattern.startsWith("*.")) {
             return !pattern.isEmpty() && pattern.equals(name);

@@ -12,11 +12,12 @@ import java.lang.foreign.SymbolLookup;
 import java.lang.invoke.MethodHandle;
 import java.util.Optional;
 
-/// Functions of `libcrypto.so.3`, as its manual pages describe them.
+/// Binds functions of OpenSSL's `libcrypto.so.3`, as the manual pages describe the functions.
 ///
-/// They read and write Java arrays directly. The garbage collector must wait during such a call, so each call
-/// processes at most [#PIECE] bytes.
+/// The functions read and write Java arrays directly. The garbage collector must wait during such a call, so each
+/// call processes at most [#PIECE] bytes.
 final class LibCrypto {
+    /// The maximum number of bytes for one native call, which blocks the garbage collector.
     static final int PIECE = 256 << 10;
 
     private static final Linker LINKER = Linker.nativeLinker();
@@ -36,26 +37,30 @@ final class LibCrypto {
         return SYMBOLS.isPresent();
     }
 
-    /// @param descriptor result and arguments; each function returns 1 for success
+    /// Returns a handle for a libcrypto function that may access Java arrays directly.
+    ///
+    /// @param descriptor the types of the result and the arguments; a result of 1 means success
     static MethodHandle function(String name, FunctionDescriptor descriptor) {
         return LINKER.downcallHandle(SYMBOLS.orElseThrow().findOrThrow(name), descriptor, Linker.Option.critical(true));
     }
 
+    /// Throws unless an OpenSSL function has returned 1 for success.
     static void check(String function, int result) {
         if (result != 1) {
             throw new IllegalStateException("OpenSSL's function %s failed".formatted(function));
         }
     }
 
+    /// Wraps an unexpected throwable from a native call in an unchecked exception.
     static IllegalStateException callFailure(Throwable impossible) {
         return impossible instanceof IllegalStateException known
                 ? known
                 : new IllegalStateException("could not call an OpenSSL function", impossible);
     }
 
-    /// SHA-256 with its state in a Java array, so that no native memory must be freed.
+    /// Calls OpenSSL's SHA-256 functions with the state in a Java array, so that no native memory must be freed.
     static final class Hash {
-        /// `SHA256_CTX` has 28 words of 4 bytes.
+        /// The size of OpenSSL's `SHA256_CTX` in words of 4 bytes.
         static final int STATE_WORDS = 28;
 
         private static final MethodHandle INIT = function("SHA256_Init", FunctionDescriptor.of(JAVA_INT, ADDRESS));

@@ -9,24 +9,29 @@ import java.util.Optional;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.X509TrustManager;
 
-/// One side's settings for TLS 1.3 with a certificate at both ends, for connections that carry many megabytes.
+/// Opens one side of TLS 1.3 connections with a certificate at both ends, for bulk transfers.
 ///
 /// @param trust the trust manager that validates the peer's certificates
 public record MutualTls(Side side, CertifiedKey identity, X509TrustManager trust) {
+    /// The role of this end in the TLS handshake.
     public enum Side {
         CLIENT,
         SERVER
     }
 
-    /// @param socket offers its streams, `shutdownOutput`, `close`, and the options for timeout, delay and linger.
-    ///     Its input also ends if the connection is cut, so the protocol above must know where a message ends.
-    ///     As with plain TCP, closing it before the peer has answered may lose the last bytes written
-    /// @param peer the trusted certificate whose key the other side has
+    /// An established mutual TLS connection with the peer's verified certificate.
+    ///
+    /// @param socket the encrypted socket, which supports the streams, `shutdownOutput`, `close`, and the options
+    ///     for timeout, delay and linger. The input also ends if the connection is cut, so the application
+    ///     protocol must delimit messages. As with plain TCP, closing before the peer has responded may lose the
+    ///     last bytes written
+    /// @param peer the trusted certificate whose private key the peer holds
     public record Connection(Socket socket, X509Certificate peer) {}
 
-    /// Makes the handshake on a connected socket, within that socket's timeout. A failure closes the socket.
+    /// Performs the TLS handshake on a connected socket, within that socket's timeout. A failure closes the
+    /// socket.
     ///
-    /// A client learns only at its first read that the server has refused it.
+    /// A client notices a rejection by the server only at the first read.
     public Connection open(Socket plain) throws IOException {
         try {
             plain.setTcpNoDelay(true);

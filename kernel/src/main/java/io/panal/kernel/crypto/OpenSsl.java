@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/// A security provider that gives this process, TLS included, OpenSSL's AES-GCM and SHA-256.
+/// A JCA security provider that supplies OpenSSL's AES-GCM and SHA-256 to this process, including the JDK's TLS.
 public final class OpenSsl extends Provider {
     private static final long serialVersionUID = 1;
 
@@ -17,13 +17,14 @@ public final class OpenSsl extends Provider {
         putService(new Algorithm(this, "Cipher", "AES/GCM/NoPadding", AesGcm::new));
     }
 
-    /// Makes OpenSSL the JDK's first provider, if this host has OpenSSL 3.
+    /// Installs this provider as the JDK's first security provider, if the host has OpenSSL 3.
     ///
-    /// @return whether this host has it
+    /// @return whether the host has OpenSSL 3
     public static boolean use() {
         return LibCrypto.isInstalled() && Security.insertProviderAt(new OpenSsl(), 1) != 0;
     }
 
+    /// A JCA service that creates an algorithm's implementation with a factory instead of reflection.
     private static final class Algorithm extends Service {
         private final Supplier<Object> factory;
 

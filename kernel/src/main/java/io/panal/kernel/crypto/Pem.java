@@ -20,18 +20,19 @@ import java.util.regex.Pattern;
 import org.bouncycastle.openssl.PEMKeyPair;
 import org.bouncycastle.openssl.PEMParser;
 
-/// The text form of certificates, keys and requests (RFC 7468).
+/// Parses and writes PEM, the text form of certificates, keys and certificate requests (RFC 7468).
 public final class Pem {
-    /// Possessive quantifiers (`++`) prevent backtracking, so that no input takes long.
+    /// Matches one PEM block, and captures the label and the Base64 content. Possessive quantifiers (`++`) prevent
+    /// backtracking, so that no input takes long.
     private static final Pattern BLOCK =
             Pattern.compile("-----BEGIN ([A-Z0-9 ]++)-----\\s++([A-Za-z0-9+/=\\s]++)-----END \\1-----");
     private static final Base64.Encoder ENCODER = Base64.getMimeEncoder(64, new byte[] {'\n'});
 
     private Pem() {}
 
-    /// All certificates in the text, in its order.
+    /// Parses all certificates in a PEM string, in order.
     ///
-    /// @throws IOException if a block is not a certificate
+    /// @throws IOException if a certificate block is invalid
     public static List<X509Certificate> certificates(String text) throws IOException {
         var found = new ArrayList<X509Certificate>();
         try {
@@ -45,7 +46,9 @@ public final class Pem {
         return List.copyOf(found);
     }
 
-    /// All certificates in a file, at least one.
+    /// Reads all certificates of a PEM file.
+    ///
+    /// @throws IOException if the file contains an invalid certificate, or none
     public static List<X509Certificate> certificates(Path file) throws IOException {
         List<X509Certificate> found = certificates(Files.readString(file));
         if (found.isEmpty()) {
@@ -54,7 +57,7 @@ public final class Pem {
         return found;
     }
 
-    /// The certificates as text, in the list's order.
+    /// Encodes certificates as concatenated PEM blocks, in the list's order.
     public static String text(List<X509Certificate> certificates) {
         try {
             var text = new StringBuilder();
@@ -67,17 +70,19 @@ public final class Pem {
         }
     }
 
+    /// Encodes a private key as an unencrypted PKCS#8 block in PEM.
     public static String text(PrivateKey key) {
         return text("PRIVATE KEY", key.getEncoded());
     }
 
+    /// Encodes DER bytes as one PEM block with a label such as `CERTIFICATE`.
     public static String text(String label, byte[] content) {
         return "-----BEGIN " + label + "-----\n" + ENCODER.encodeToString(content) + "\n-----END " + label + "-----\n";
     }
 
-    /// Reads an unencrypted key in any form that `openssl` writes: PKCS#8, SEC 1 or PKCS#1.
+    /// Parses an unencrypted private key in any PEM form that `openssl` writes: PKCS#8, SEC 1 or PKCS#1.
     ///
-    /// @throws IOException if the text has no such key
+    /// @throws IOException if the string contains no such key
     public static PrivateKey key(String text) throws IOException {
         List<byte[]> blocks = blocks(text, "PRIVATE KEY");
         var specification = new PKCS8EncodedKeySpec(blocks.isEmpty() ? LegacyKeyFormats.toPkcs8(text) : blocks.getFirst());
@@ -92,7 +97,8 @@ public final class Pem {
         throw unknown;
     }
 
-    /// A class of its own, so that only those who have such a key wait for Bouncy Castle to load.
+    /// Converts SEC 1 and PKCS#1 keys to PKCS#8. The class is separate, so that Bouncy Castle is loaded only for
+    /// such a key.
     private static final class LegacyKeyFormats {
         static byte[] toPkcs8(String text) throws IOException {
             try (var parser = new PEMParser(new StringReader(text))) {
@@ -108,7 +114,9 @@ public final class Pem {
         }
     }
 
-    /// The decoded content of all blocks with a label, in the text's order.
+    /// Returns the decoded content of all PEM blocks with a label, in order.
+    ///
+    /// @throws IOException if a block is not valid Base64
     public static List<byte[]> blocks(String text, String label) throws IOException {
         var blocks = new ArrayList<byte[]>();
         Matcher matcher = BLOCK.matcher(text);

@@ -4,7 +4,7 @@ import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.security.MessageDigestSpi;
 
-/// The JCA implementation of SHA-256.
+/// Implements the JCA message digest SHA-256 with the host's OpenSSL.
 final class Sha256 extends MessageDigestSpi implements Cloneable {
     private static final int HASH_BYTES = 32;
 

@@ -19,20 +19,24 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509TrustManager;
 
-/// Makes the JDK's TLS contexts from keys and certificates.
+/// Creates the JDK's TLS contexts, key managers and trust managers from keys and certificates.
 public final class TlsContexts {
     private static final char[] NO_PASSWORD = {};
 
     private TlsContexts() {}
 
-    /// @param chain begins with the key's own certificate
+    /// A private key with the matching certificate chain.
+    ///
+    /// @param chain the certificates, beginning with the key's own certificate
     public record CertifiedKey(List<X509Certificate> chain, PrivateKey key) {
         public CertifiedKey {
             chain = List.copyOf(chain);
         }
     }
 
-    /// @param keys empty to present no certificate
+    /// Creates a TLS context from a key manager and a trust manager.
+    ///
+    /// @param keys the certificates to present; empty to present none
     public static SSLContext of(Optional<KeyManager> keys, TrustManager trust) {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
@@ -43,16 +47,19 @@ public final class TlsContexts {
         }
     }
 
-    /// Presents the certificates of one PEM file, with the key of another.
+    /// Creates a key manager that presents the certificate chain of one PEM file, with the private key of another.
     public static KeyManager keys(Path chain, Path key) throws IOException {
         return keys(Pem.certificates(chain), Pem.key(Files.readString(key)));
     }
 
+    /// Creates a key manager that presents one certificate chain with the matching private key.
     public static KeyManager keys(List<X509Certificate> chain, PrivateKey key) throws IOException {
         return keys(List.of(new CertifiedKey(chain, key)));
     }
 
-    /// Presents the one whose authority the other side asks for.
+    /// Creates a key manager that presents the entry whose CA the peer requests.
+    ///
+    /// @throws IOException if a key cannot be used for TLS
     public static KeyManager keys(List<CertifiedKey> entries) throws IOException {
         try {
             KeyStore store = emptyStore();
@@ -68,7 +75,7 @@ public final class TlsContexts {
         }
     }
 
-    /// Accepts the certificates that one of these roots has signed.
+    /// Creates a trust manager that accepts the certificates that chain to any of the root CAs.
     public static X509TrustManager trusting(List<X509Certificate> roots) {
         try {
             KeyStore store = emptyStore();
@@ -83,19 +90,23 @@ public final class TlsContexts {
         }
     }
 
-    /// Accepts any certificate. Only for users who have asked for that: insecure registries, and `--tls` without
-    /// `--tlsverify`; and for a server that looks each client's key up.
+    /// Creates a trust manager that accepts any certificate.
+    ///
+    /// Meant only for cases that the user has requested (insecure registries, and `--tls` without `--tlsverify`),
+    /// and for a server that looks up each client's key itself.
     public static TrustManager trustingAnyone() {
         return new TrustAll();
     }
 
-    /// The default type PKCS12 would encrypt the key in ten thousand rounds, which takes longer than a handshake.
+    /// Creates an empty in-memory key store of the type JKS. The default type PKCS12 would encrypt each key in ten
+    /// thousand rounds, which takes longer than a handshake.
     private static KeyStore emptyStore() throws IOException, GeneralSecurityException {
         KeyStore store = KeyStore.getInstance("JKS");
         store.load(null, NO_PASSWORD);
         return store;
     }
 
+    /// A trust manager that accepts every client and server certificate without any check.
     private static final class TrustAll extends X509ExtendedTrustManager {
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) {}

@@ -1,9 +1,11 @@
-/// Reads and writes PEM texts, makes TLS contexts, and replaces the JDK's AES-GCM and SHA-256 by those of the
-/// host's OpenSSL.
+/// Reads and writes PEM, creates TLS contexts, and replaces the JDK's AES-GCM and SHA-256 with the implementations
+/// of the host's OpenSSL.
 ///
-/// The JDK's own are slow without the second compiler (C2). Start at [OpenSsl#use].
+/// The JDK's implementations are slow without the C2 JIT compiler. Start reading at [OpenSsl#use]. [MutualTls]
+/// opens the connections that transfer images and volumes.
 ///
-/// **Invariant:** all code asks the JDK for ciphers and digests; a host without OpenSSL 3 uses the JDK's own.
+/// **Invariant:** all code obtains ciphers and digests through the JDK's API; a host without OpenSSL 3 uses the
+/// JDK's implementations.
 @NullMarked
 package io.panal.kernel.crypto;
 

@@ -1,12 +1,13 @@
 package io.panal.kernel.disk;
 
-/// Describes damaged data for a log.
+/// Shortens the error from parsing corrupt stored data to one line for the daemon's log.
 public final class DamagedData {
     private static final int REASON_LENGTH_MAX = 300;
 
     private DamagedData() {}
 
-    /// The beginning of a failure's first line. A parser's message has several lines, and may quote the data.
+    /// Returns the first line of an exception's message, cut to 300 characters. A parser's message has several
+    /// lines, and may quote the data.
     public static String reason(Exception failure) {
         String message = failure.getMessage() == null ? failure.toString() : failure.getMessage();
         String line = message.lines().findFirst().orElse("");

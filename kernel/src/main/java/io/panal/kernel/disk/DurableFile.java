@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.zip.CRC32C;
 
-/// A small file that is replaced as a whole and survives a power failure.
+/// A small file that is replaced atomically and fsynced, so that the content survives a power failure.
 ///
 /// @param path the path of the file; a missing directory is created
 public record DurableFile(Path path) {
@@ -29,15 +29,16 @@ public record DurableFile(Path path) {
     private static final Set<PosixFilePermission> OWNER_ONLY =
             EnumSet.of(PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE);
 
-    /// Replaces the content without a checksum, for files that other programs read (PEM).
+    /// Replaces the content atomically and durably. Adds no checksum, so that other programs can read the file, as
+    /// with PEM.
     public void write(byte[] content) throws IOException {
         replace(content);
         flush(directory());
     }
 
-    /// Replaces a small JSON document, also on a full disk.
+    /// Replaces a small JSON document, even on a full disk.
     ///
-    /// If there is no room for a second file, it overwrites the first sector of the existing one, padded with
+    /// If there is no room for a temporary file, overwrites the first sector of the existing file, padded with
     /// blanks. That needs no new block, except on a copy-on-write file system, and a sector is written atomically.
     public void writeSmallJson(byte[] json) throws IOException {
         try {
@@ -52,8 +53,8 @@ public record DurableFile(Path path) {
         }
     }
 
-    /// Replaces the content, but leaves the [#flush] of the directory to a caller that changes more in it. Until
-    /// then, a power failure may bring the previous content back.
+    /// Replaces the content atomically, but leaves the directory's fsync ([#flush]) to a caller that changes
+    /// several files. Until then, a power failure may bring back the previous content.
     public void replace(byte[] content) throws IOException {
         Path directory = directory();
         Files.createDirectories(directory);
@@ -70,7 +71,7 @@ public record DurableFile(Path path) {
         Files.move(draft, path, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
 
-    /// The content without interpretation; empty if the file does not exist.
+    /// Returns the file's raw bytes, without verifying a checksum; empty if the file does not exist.
     public Optional<byte[]> read() throws IOException {
         try {
             return Optional.of(Files.readAllBytes(path));
@@ -79,14 +80,14 @@ public record DurableFile(Path path) {
         }
     }
 
-    /// Replaces the content, and adds a checksum for [#load].
+    /// Replaces the content atomically and durably, with a header and a CRC32C checksum that [#load] verifies.
     public void save(byte[] content) throws IOException {
         var framed = ByteBuffer.allocate(HEADER_BYTES + content.length);
         framed.putInt(MAGIC).putInt(content.length).putInt(checksum(content)).put(content);
         write(framed.array());
     }
 
-    /// The content that [#save] wrote; empty if the file does not exist.
+    /// Reads the content that [#save] wrote, and verifies the checksum; empty if the file does not exist.
     ///
     /// @throws IOException if the file is unreadable, incomplete or damaged
     public Optional<byte[]> load() throws IOException {
@@ -94,16 +95,17 @@ public record DurableFile(Path path) {
         return framed.isEmpty() ? framed : Optional.of(verifyAndStripHeader(framed.get()));
     }
 
-    /// Removes the file, if it exists.
+    /// Deletes the file, if present, and fsyncs the directory.
     public void remove() throws IOException {
         if (Files.deleteIfExists(path)) {
             flush(directory());
         }
     }
 
-    /// Renames a file or directory within its file system, so that the new name survives a power failure.
+    /// Renames a file or directory within one file system, and fsyncs the target's directory, so that the new name
+    /// survives a power failure.
     ///
-    /// @throws IOException also if the new name exists
+    /// @throws IOException if renaming fails, or the new name already exists
     public static void rename(Path from, Path to) throws IOException {
         if (Files.exists(to, LinkOption.NOFOLLOW_LINKS)) {
             throw new FileAlreadyExistsException(to.toString());
@@ -141,7 +143,8 @@ public record DurableFile(Path path) {
         return (int) crc.getValue();
     }
 
-    /// Makes the names in a directory, or the content of a file, survive a power failure.
+    /// Calls fsync on a file or directory, so that the file's content or the directory's entries survive a power
+    /// failure.
     public static void flush(Path file) throws IOException {
         try (var channel = FileChannel.open(file, StandardOpenOption.READ)) {
             channel.force(true);

@@ -4,16 +4,17 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// Tells whether two processes mean the same file by a path. Equal host names or contents would not prove it.
+/// Lets two processes verify that a path refers to the same file for both. Equal host names or contents would not
+/// prove that.
 public final class PathIdentity {
     private static final Path BOOT_ID_FILE = Path.of("/proc/sys/kernel/random/boot_id");
 
     private PathIdentity() {}
 
-    /// The running kernel, and the device and inode of the path. For a path that does not exist yet, they are those
-    /// of the nearest directory above it.
+    /// Returns a string that identifies a file by the kernel's boot id, the device, the inode and the path. For a
+    /// path that does not exist yet, identifies the nearest existing parent directory.
     ///
-    /// @param path absolute
+    /// @param path an absolute path
     public static String of(Path path) throws IOException {
         Path existingPath = path;
         while (existingPath.getParent() != null && !Files.exists(existingPath)) {

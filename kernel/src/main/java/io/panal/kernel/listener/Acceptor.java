@@ -14,13 +14,14 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 
-/// Accepts the connections of a socket within a [Budget], and serves each on its own thread.
+/// Accepts the connections of a server socket within a [Budget], and serves each connection on a separate virtual
+/// thread.
 public final class Acceptor implements Closeable {
     private static final System.Logger LOG = System.getLogger(Acceptor.class.getName());
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
     private static final int BACKLOG = 1024;
     private static final int BUFFER_BYTES = 32 << 10;
-    /// The memory of a connection that is relayed: two buffers and two threads.
+    /// The estimated memory of one relayed connection: two buffers and two threads.
     public static final int RELAY_BYTES = 2 * BUFFER_BYTES + (8 << 10);
 
     private final ServerSocketChannel serverSocket;
@@ -29,9 +30,13 @@ public final class Acceptor implements Closeable {
     private final Thread acceptThread = LastingThreads.virtual("accept").unstarted(this::acceptUntilClosed);
     private final Map<SocketChannel, Thread> clients = new ConcurrentHashMap<>();
 
-    /// Serves one connection, which is closed afterwards. The thread is interrupted if the client is displaced.
+    /// Serves one accepted connection, which is closed afterwards. The thread is interrupted if the budget evicts
+    /// the client.
     @FunctionalInterface
     public interface Handler {
+        /// Communicates with one client until the connection should be closed.
+        ///
+        /// @param share the connection's share of the budget
         void serve(SocketChannel client, Budget.Share share) throws IOException, InterruptedException;
     }
 
@@ -41,15 +46,19 @@ public final class Acceptor implements Closeable {
         this.handler = handler;
     }
 
-    /// @param serverSocket is bound; the acceptor closes it
-    /// @param budget counts connections; several acceptors may share one
+    /// Starts a thread that accepts connections and passes each connection to `handler`.
+    ///
+    /// @param serverSocket a bound socket, which the acceptor will close
+    /// @param budget the limit on the number of connections; several acceptors may share a budget
     public static Acceptor start(ServerSocketChannel serverSocket, Budget budget, Handler handler) {
         var acceptor = new Acceptor(serverSocket, budget, handler);
         acceptor.acceptThread.start();
         return acceptor;
     }
 
-    /// @param address port 0 chooses a free one
+    /// Opens a TCP server socket that is bound to an address.
+    ///
+    /// @param address the local address; port 0 chooses a free port
     /// @throws IOException if the port is in use
     public static ServerSocketChannel bind(InetSocketAddress address) throws IOException {
         ServerSocketChannel listening = ServerSocketChannel.open();
@@ -61,6 +70,7 @@ public final class Acceptor implements Closeable {
         }
     }
 
+    /// Returns the local TCP port on which this acceptor listens.
     public int port() {
         return serverSocket.socket().getLocalPort();
     }
@@ -96,13 +106,14 @@ public final class Acceptor implements Closeable {
         }
     }
 
-    /// The handler may be waiting for another socket than its client's.
+    /// Closes a client's connection, and interrupts the handler, which may be blocked on another socket.
     private void disconnect(SocketChannel client) {
         closeQuietly(client);
         Optional.ofNullable(clients.get(client)).ifPresent(Thread::interrupt);
     }
 
-    /// Copies bytes in both directions until both have ended. Closes both sockets.
+    /// Copies bytes between two sockets in both directions until both directions have ended, and then closes both
+    /// sockets.
     public static void relay(Socket client, Socket server, Budget.Share share)
             throws IOException, InterruptedException {
         try (client;
@@ -128,7 +139,7 @@ public final class Acceptor implements Closeable {
         }
     }
 
-    /// Closes a connection whose failure interests nobody.
+    /// Closes a connection, and logs a failure only at debug level.
     public static void closeQuietly(Closeable connection) {
         try {
             connection.close();
@@ -137,7 +148,7 @@ public final class Acceptor implements Closeable {
         }
     }
 
-    /// Frees the port, and closes all connections.
+    /// Stops listening, waits until the port is free, and closes all connections.
     @Override
     public void close() throws IOException {
         serverSocket.close();

@@ -1,6 +1,7 @@
-/// Accepts and relays connections within a budget. Start at [Budget].
+/// Accepts and relays connections within a budget. Start reading at [Budget].
 ///
-/// **Invariant:** a client can displace only clients whose source holds at least as much as its own.
+/// **Invariant:** a client can evict only clients whose source address holds at least as much of the budget as the
+/// client's own source.
 @NullMarked
 package io.panal.kernel.listener;
 

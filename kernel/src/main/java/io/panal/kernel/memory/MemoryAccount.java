@@ -11,18 +11,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Limits the sum of all lists and buffers whose size a container, a user or a client controls. Thread-safe.
+/// Limits the total heap of all lists and buffers whose size a container, a user or a client controls.
+/// Thread-safe.
 ///
-/// Anybody may use the common part. When that is full, each owner still gets a small share of the reserve, and
-/// administrators get all of it. See `docs/decisions/memory-account.md`.
+/// Any owner may use the common pool. When the pool is full, each owner still gets a small share of the reserve,
+/// and administrators may use the whole reserve. See `docs/decisions/memory-account.md`.
 ///
-/// Never use it in a `PrivateRoot`: a release wakes threads.
+/// Never use the account inside a `PrivateRoot`, because releasing memory wakes other threads.
 public final class MemoryAccount {
-    /// The account of this process. The other half of the heap is for the cluster's state and the daemon itself.
+    /// The process-wide account, with half of the maximum heap. The other half is for the cluster state and the
+    /// daemon itself.
     public static final MemoryAccount OF_DAEMON =
             new MemoryAccount(Runtime.getRuntime().maxMemory() / 2);
 
-    /// So many owners can use their whole share of the reserve at once.
+    /// The number of owners that can use a full share of the reserve at the same time.
     private static final int RESERVE_SHARES = 12;
 
     private final long capacityBytes;
@@ -30,14 +32,18 @@ public final class MemoryAccount {
     private final long reserveShareBytes;
     private final Usage total = new Usage();
     private final Map<MemoryOwner, Usage> byOwner = new HashMap<>();
+    /// The claims that wait in [Claim#awaitAdmission].
     private final List<Claim> queued = new ArrayList<>();
+    /// The large claims that have passed [Claim#awaitAdmission] and are not closed yet.
     private final List<Claim> admitted = new ArrayList<>();
     private long lastTicket;
     private long refusals;
     private Optional<Refusal> lastRefusal = Optional.empty();
 
+    /// The cause and the age of a denied request for memory.
     private record Refusal(String cause, Stopwatch age) {}
 
+    /// Counts the bytes that a claim, an owner or the whole account holds in the common pool and in the reserve.
     private static final class Usage {
         private long commonBytes;
         private long reserveBytes;
@@ -47,28 +53,34 @@ public final class MemoryAccount {
         }
     }
 
+    /// Creates an account in which 13/16 of the capacity form the common pool, and the rest forms the reserve.
     public MemoryAccount(long capacityBytes) {
         this.capacityBytes = capacityBytes;
         this.commonCapacityBytes = capacityBytes / 16 * 13;
         this.reserveShareBytes = capacityBytes / 8 / RESERVE_SHARES;
     }
 
-    /// Opens an empty claim on the daemon's account for the [MemoryOwner#current] owner.
+    /// Opens an empty claim on the daemon's account, charged to the current thread's owner
+    /// ([MemoryOwner#current]).
+    ///
+    /// @param purpose the use of the memory for error messages, such as "the list of files"
     public static Claim claim(String purpose) {
         return OF_DAEMON.open(MemoryOwner.current(), purpose);
     }
 
-    /// Opens an empty claim.
+    /// Opens an empty claim that is charged to `owner`.
     ///
-    /// @param purpose what the memory is for, as in "the list of files"
+    /// @param purpose the use of the memory for error messages, such as "the list of files"
     public Claim open(MemoryOwner owner, String purpose) {
         return new Claim(owner, purpose);
     }
 
+    /// Returns the account's total size, including the reserve.
     public long capacityBytes() {
         return capacityBytes;
     }
 
+    /// Returns the bytes that all claims together currently hold.
     public synchronized long usedBytes() {
         return total.bytes();
     }
@@ -78,26 +90,28 @@ public final class MemoryAccount {
         return queued.size();
     }
 
-    /// Returns how often work has failed for lack of memory.
+    /// Returns how many operations have failed because the account had no room.
     public synchronized long refusals() {
         return refusals;
     }
 
-    /// Returns the cause of the last such failure, unless it is older than `ageMax`.
+    /// Returns the cause of the latest failure for lack of memory; empty if no such failure occurred within
+    /// `ageMax`.
     public synchronized Optional<String> findRecentRefusal(Duration ageMax) {
         return lastRefusal.filter(refusal -> !refusal.age().hasReached(ageMax)).map(Refusal::cause);
     }
 
-    /// The memory of one piece of work. Closing returns all of it, after which the claim can be used again.
+    /// Holds the memory that one operation has reserved in the account. Closing releases all the memory, after
+    /// which the claim can be reused.
     public final class Claim implements AutoCloseable {
         private final MemoryOwner owner;
         private final String purpose;
         private final Usage held = new Usage();
-        /// The part of the held bytes that [#take] has handed out.
+        /// The part of the reserved bytes that [#take] has handed out.
         private long takenBytes;
 
         private long peakBytes;
-        /// Orders the claims by the time at which they were queued or admitted.
+        /// The sequence number that orders claims by the time of queueing or admission.
         private long ticket;
 
         private Claim(MemoryOwner owner, String purpose) {
@@ -105,7 +119,9 @@ public final class MemoryAccount {
             this.purpose = purpose;
         }
 
-        /// Takes more memory, without waiting.
+        /// Claims `bytes` more memory, without waiting.
+        ///
+        /// @throws MemoryExhaustedException if the account or the owner's limit has no room
         public void take(long bytes) throws MemoryExhaustedException {
             synchronized (MemoryAccount.this) {
                 if (!tryTake(bytes)) {
@@ -114,7 +130,8 @@ public final class MemoryAccount {
             }
         }
 
-        /// Takes more memory if there is room, for work that can do without it.
+        /// Claims `bytes` more memory if there is room, and returns whether the memory was granted. Meant for
+        /// optional memory.
         public boolean tryTake(long bytes) {
             synchronized (MemoryAccount.this) {
                 peakBytes = Math.max(peakBytes, takenBytes + bytes);
@@ -124,23 +141,24 @@ public final class MemoryAccount {
             }
         }
 
-        /// Makes taken memory available to the next [#take] of this claim.
+        /// Marks taken bytes as unused, so that the next [#take] of this claim can reuse the bytes. The claim
+        /// does not shrink.
         public void recycle(long bytes) {
             synchronized (MemoryAccount.this) {
                 takenBytes -= bytes;
             }
         }
 
-        /// Returns the most that this claim has tried to take in all.
+        /// Returns the highest total that this claim has tried to take, including denied attempts.
         public long peakBytes() {
             synchronized (MemoryAccount.this) {
                 return peakBytes;
             }
         }
 
-        /// Sets the size of this claim, and returns false if there is no room for that.
+        /// Sets the size of this claim, and returns false if the account has no room for the new size.
         ///
-        /// @param guaranteedBytes a size up to this is granted even by a full account
+        /// @param guaranteedBytes the size up to which even a full account grants the request
         public boolean tryResize(long bytes, long guaranteedBytes) {
             synchronized (MemoryAccount.this) {
                 if (bytes > guaranteedBytes && !tryReserve(bytes)) {
@@ -161,7 +179,10 @@ public final class MemoryAccount {
             }
         }
 
-        /// Grows to at least this size. Only an empty claim waits for room; another one fails at once.
+        /// Grows the claim to at least `bytes`. Only an empty claim waits for room; a claim that already holds
+        /// memory fails at once.
+        ///
+        /// @throws MemoryExhaustedException if there is no room in time, or the size exceeds the owner's limit
         public void awaitSize(long bytes, Duration timeout) throws MemoryExhaustedException, InterruptedException {
             Deadline end = Deadline.after(timeout);
             synchronized (MemoryAccount.this) {
@@ -174,7 +195,9 @@ public final class MemoryAccount {
             }
         }
 
-        /// Fails if even an empty account could not give this claim so much.
+        /// Verifies that an otherwise empty account could grant `bytes`.
+        ///
+        /// @throws MemoryExhaustedException if the size exceeds the common pool
         public void requirePossible(long bytes) throws MemoryExhaustedException {
             synchronized (MemoryAccount.this) {
                 if (bytes > commonCapacityBytes) {
@@ -183,10 +206,11 @@ public final class MemoryAccount {
             }
         }
 
-        /// Queues long work until the memory that it expects is free, and sets that aside for [#take].
+        /// Queues a long operation until the expected memory is free, and reserves that memory for [#take].
+        /// The claim must be empty.
         ///
-        /// It waits only for work that was admitted here, which never waits for memory again. Without such
-        /// work, or after the timeout, it sets aside what is free. The claim must be empty.
+        /// The call waits only for operations that were admitted by this method, which never wait for memory
+        /// again. Without such operations, or after the timeout, the call reserves as much as is free.
         public void awaitAdmission(long expectedBytes, Duration timeout) throws InterruptedException {
             Deadline end = Deadline.after(timeout);
             synchronized (MemoryAccount.this) {
@@ -212,10 +236,12 @@ public final class MemoryAccount {
             }
         }
 
+        /// Returns whether this queued claim may proceed now, and reserves the memory if there is room.
         private boolean tryAdmit(long bytes) {
             Claim first = Collections.min(queued, Comparator.comparingLong(claim -> claim.ticket));
             boolean isFirst = first.equals(this);
-            // Passing ends with the work that the first claim has found running, so that one cannot starve.
+            // Overtaking is allowed only while operations run that were admitted before the first claim was
+            // queued, so the first claim cannot starve.
             boolean mayPass = admitted.stream().anyMatch(running -> running.ticket < first.ticket);
             boolean isSmall = bytes <= reserveShareBytes;
             return ((isFirst || mayPass || isSmall) && tryReserve(bytes)) || (isFirst && admitted.isEmpty());
@@ -230,6 +256,8 @@ public final class MemoryAccount {
             }
         }
 
+        /// Grows the reserved memory to `bytes` in total, first from the common pool and then from the
+        /// reserve. Returns false if a limit would be exceeded.
         private boolean tryReserve(long bytes) {
             long more = bytes - held.bytes();
             if (more <= 0) {
@@ -257,6 +285,8 @@ public final class MemoryAccount {
                             RESERVE_SHARES * reserveShareBytes - total.reserveBytes);
         }
 
+        /// Adds byte counts, which may be negative, to the usage of this claim, the owner and the account. A
+        /// release wakes waiting threads.
         private void addUsage(long commonBytes, long reserveBytes) {
             Usage ofOwner = byOwner.computeIfAbsent(owner, _ -> new Usage());
             for (Usage usage : List.of(held, ofOwner, total)) {
@@ -271,7 +301,10 @@ public final class MemoryAccount {
             }
         }
 
-        /// Only the node's problem names the largest owner, because the exception may reach another tenant.
+        /// Records a denied request for memory, and returns the exception to throw.
+        ///
+        /// Only the recorded cause, which becomes a problem of the node, names the largest owner, because the
+        /// exception may reach another tenant.
         private MemoryExhaustedException recordRefusal(long bytes) {
             String cause = "too much for the daemon's memory: no room for %s of %s (at least %d MiB)"
                     .formatted(purpose, owner.name(), Math.ceilDiv(bytes, 1 << 20));

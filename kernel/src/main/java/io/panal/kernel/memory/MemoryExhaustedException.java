@@ -2,7 +2,7 @@ package io.panal.kernel.memory;
 
 import java.io.IOException;
 
-/// Signals that the [MemoryAccount] has no room for a piece of work. The message has the remedy.
+/// Signals that the [MemoryAccount] has no room for an operation. The message includes the remedy.
 public final class MemoryExhaustedException extends IOException {
     public static final String REMEDY =
             "use fewer files, shorter names or fewer requests at once, or give the daemon more memory with PANAL_DAEMON_HEAP";

@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Computes everything that the chains of one table may do with an [IncomingSyn].
+/// Simulates the chains of one nf_tables table for an [IncomingSyn], and computes all possible outcomes.
 ///
-/// It follows both branches of a condition that it cannot decide. Source: `linux/netfilter/nf_tables.h`.
+/// Follows both branches of a condition that cannot be decided. Source: `linux/netfilter/nf_tables.h`.
 final class ChainEvaluator {
     private static final int VERDICT_REGISTER = 0;
     private static final int DROP = 0;
@@ -30,13 +30,13 @@ final class ChainEvaluator {
     private static final int FIB_OF_DESTINATION = 2;
     private static final int LOCAL_ADDRESS = 2;
 
-    /// Says what becomes of the packet.
+    /// The possible results of evaluating a rule or a chain for a packet.
     enum Outcome {
         NEXT_RULE,
         RETURNED,
         ACCEPTED,
         DROPPED,
-        /// It is rewritten or taken elsewhere, so later chains see another packet or none.
+        /// The packet is rewritten or redirected, so later chains see a different packet or none.
         DIVERTED
     }
 
@@ -51,9 +51,10 @@ final class ChainEvaluator {
         this.conntrackState = conntrackState;
     }
 
-    /// Returns the possible outcomes of a chain. Its end counts as [Outcome#RETURNED].
+    /// Returns the possible outcomes of a chain for the packet. Reaching the end of the chain counts as
+    /// [Outcome#RETURNED].
     Set<Outcome> evaluateChain(String chain) throws IOException {
-        // The first entry ends a loop, which a ruleset can seem to have if it changes while it is read.
+        // The placeholder breaks a loop of jumps, which can appear if the ruleset changes during reading.
         Set<Outcome> known = outcomesByChain.putIfAbsent(chain, Set.of(Outcome.DIVERTED));
         if (known != null) {
             return known;
@@ -100,7 +101,8 @@ final class ChainEvaluator {
         return Set.of(Outcome.NEXT_RULE);
     }
 
-    /// Returns no outcome for an expression that does not end its rule.
+    /// Returns the possible outcomes of an expression that ends a rule, such as a verdict; an empty set for any
+    /// other expression.
     private Set<Outcome> evaluateVerdict(String name, Attributes data, Registers registers) throws IOException {
         return switch (name) {
             case "reject" -> Set.of(Outcome.DROPPED);
@@ -118,6 +120,8 @@ final class ChainEvaluator {
         };
     }
 
+    /// Returns the possible outcomes of a verdict, and evaluates the target chain of a jump or goto.
+    ///
     /// @param holder an `immediate` expression, or an element of a verdict map
     private Set<Outcome> followVerdict(Attributes holder) throws IOException {
         Optional<Attributes> verdict = holder.children(2).flatMap(data -> data.children(2));
@@ -182,7 +186,8 @@ final class ChainEvaluator {
                         .invertIf(isInverted);
     }
 
-    /// Runs an expression that fills a register. An unknown one may change any register, or end the rule.
+    /// Simulates an expression that fills a register. An unknown expression may change any register or end the
+    /// rule, and therefore yields [Match#MAYBE].
     private Match load(String name, Attributes data, Registers registers) {
         Optional<int[]> content = switch (name) {
             case "payload" -> Optional.of(packet.payload(intAttribute(data, 2), intAttribute(data, 3), intAttribute(data, 4)));
@@ -209,7 +214,7 @@ final class ChainEvaluator {
         return Optional.of(Registers.toCells(Expression.host32(number)));
     }
 
-    /// Returns -1 for a missing attribute.
+    /// Returns a big-endian 32-bit netlink attribute, or -1 if the attribute is missing.
     private static int intAttribute(Attributes data, int attribute) {
         return data.big32(attribute).orElse(-1);
     }

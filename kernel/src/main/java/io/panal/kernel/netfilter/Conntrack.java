@@ -43,16 +43,16 @@ public final class Conntrack {
 
     private Conntrack() {}
 
-    /// A conntrack entry as its client sees it, before address translation.
+    /// A conntrack entry from the client's point of view, before address translation.
     ///
-    /// @param destination the address that the client sends to, such as a virtual address with a published port
-    /// @param server the address from which replies come; it differs from the destination if a rule has changed
-    ///     that
-    /// @param isSourceChanged whether a rule has changed the client's address
-    /// @param protocol number in the IP header
+    /// @param destination the address that the client sends to, such as a virtual IP with a published port
+    /// @param server the address from which replies come; differs from the destination after DNAT
+    /// @param isSourceChanged whether SNAT has changed the client's address
+    /// @param protocol the protocol number in the IP header
     /// @param isOpen whether the TCP connection may still transfer data; false for other protocols
-    /// @param removal the request that deletes exactly this entry. It identifies the entry by its reply tuple,
-    ///     because a client that reuses its port may already have another connection with the same original tuple
+    /// @param removal the request that deletes exactly this entry. The request identifies the entry by the reply
+    ///     tuple, because a client that reuses a port may already have another connection with the same original
+    ///     tuple
     public record Connection(
             InetSocketAddress client,
             InetSocketAddress destination,
@@ -61,20 +61,23 @@ public final class Conntrack {
             byte protocol,
             boolean isOpen,
             NetlinkMessage removal) {
+        /// Returns whether DNAT has changed the connection's destination IP address.
         public boolean isRedirected() {
             return !server.getAddress().equals(destination.getAddress());
         }
 
+        /// Returns whether NAT has changed neither the source nor the destination IP address.
         public boolean isUntranslated() {
             return !isRedirected() && !isSourceChanged;
         }
     }
 
-    /// The entries whose replies come from one of some addresses.
+    /// Returns the conntrack entries whose replies come from an address that the predicate accepts.
     public static List<Connection> listByServer(Netlink netlink, Predicate<InetAddress> isServer) throws IOException {
         return list(netlink, connection -> isServer.test(connection.server().getAddress()));
     }
 
+    /// Returns the conntrack entries of the socket's network namespace that match a filter.
     public static List<Connection> list(Netlink netlink, Predicate<Connection> filter) throws IOException {
         List<Connection> connections = new ArrayList<>();
         // The count is per namespace and cheap, but a dump walks through the entries of all namespaces.
@@ -89,7 +92,8 @@ public final class Conntrack {
         return connections;
     }
 
-    /// Deletes entries. The next packet of such a connection creates a new entry.
+    /// Deletes conntrack entries, and ignores entries that are already gone. The next packet of such a connection
+    /// creates a new entry.
     public static void delete(Netlink netlink, List<Connection> connections) throws IOException {
         netlink.send(connections.stream().map(Connection::removal).toList());
     }
@@ -150,7 +154,7 @@ public final class Conntrack {
                 .map(Routes::address);
     }
 
-    /// 0 for a protocol without ports.
+    /// Returns the source or destination port of a conntrack entry's tuple; 0 for a protocol without ports.
     private static int port(NetlinkReply.Attributes connection, int direction, int which) {
         return connection
                 .children(direction)

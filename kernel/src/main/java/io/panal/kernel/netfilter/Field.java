@@ -4,17 +4,18 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/// A part of a map's keys or values, named by the expression that gives it.
+/// A component of an nf_tables map's key or value, named after the expression that yields the component.
 ///
-/// `nft` has no name for the type of a slot, so it can load a listed map only if that is declared by expressions:
-/// `typeof tcp dport . numgen inc mod 1`. It keeps them in the map's user data, which the kernel stores without
-/// reading them. The numbers are those of nftables 1.0.6 and 1.1.3 (`expression.h`, `proto.h`, libnftnl's `udata.h`).
+/// `nft` has no name for the type of a [#SLOT], and can therefore reload a listed map only if the map is declared
+/// by expressions: `typeof tcp dport . numgen inc mod 1`. `nft` keeps the expressions in the map's user data,
+/// which is opaque to the kernel. The numbers come from nftables 1.0.6 and 1.1.3 (`expression.h`, `proto.h`,
+/// libnftnl's `udata.h`).
 public enum Field {
     DESTINATION4(Nftables.Type.ADDRESS4),
     DESTINATION6(Nftables.Type.ADDRESS6),
     TCP_PORT(Nftables.Type.PORT),
     UDP_PORT(Nftables.Type.PORT),
-    /// The result of [Expression#nextNumber].
+    /// The round-robin number that [Expression#nextNumber] generates.
     SLOT(Nftables.Type.NUMBER);
 
     private static final int PAYLOAD = 7;
@@ -28,7 +29,7 @@ public enum Field {
         this.type = type;
     }
 
-    /// The destination port of a protocol.
+    /// Returns the field for the destination port of TCP or UDP.
     public static Field port(Protocol protocol) {
         return switch (protocol) {
             case TCP -> TCP_PORT;
@@ -40,7 +41,8 @@ public enum Field {
         return fields.stream().map(field -> field.type).toList();
     }
 
-    /// The user data of a map: the byte orders of key and value, their expressions, and that values are no ranges.
+    /// Encodes the user data that `nft` needs to list a map: the byte orders and expressions of key and value, and
+    /// a flag that the values are not ranges.
     static byte[] userData(List<Field> key, List<Field> value) {
         return concatenate(List.of(
                 entry(0, byteOrder(key)),
@@ -78,12 +80,14 @@ public enum Field {
         return encodeIndexedEntries(List.of(Expression.host32(kind), encodeIndexedEntries(parts)));
     }
 
+    /// Encodes each part as a user data entry whose type is the part's index.
     private static byte[] encodeIndexedEntries(List<byte[]> parts) {
         return concatenate(IntStream.range(0, parts.size())
                 .mapToObj(number -> entry(number, parts.get(number)))
                 .toList());
     }
 
+    /// Encodes one entry of `nft`'s user data as type, length and value.
     static byte[] entry(int number, byte[] value) {
         return concatenate(List.of(new byte[] {(byte) number, (byte) value.length}, value));
     }

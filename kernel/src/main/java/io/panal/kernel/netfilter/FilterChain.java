@@ -8,25 +8,30 @@ import java.util.OptionalInt;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// A firewall's base chain at the input or forward hook, of nf_tables or of `iptables-legacy`.
+/// Models a firewall's base chain at the input or forward hook, in nf_tables or `iptables-legacy`, to find out
+/// where the firewall drops packets by default.
 ///
-/// @param chains the rules of all chains of its table, by name
+/// @param dropsByPolicy whether the chain's policy is to drop
+/// @param chains the rules of all chains in the same table, by chain name
 public record FilterChain(Name name, Nftables.Hook hook, boolean dropsByPolicy, Map<String, List<Rule>> chains) {
-    /// Docker's chain for the administrator's rules. A drop in it is never a default.
+    /// The name of Docker's chain for the administrator's rules. A drop in this chain always counts as deliberate,
+    /// never as the firewall's default.
     public static final String DOCKER_USER = "DOCKER-USER";
 
     public FilterChain {
         chains = Map.copyOf(chains);
     }
 
-    /// Identifies a chain.
+    /// Identifies a chain by address family, table and name.
+    ///
+    /// @param isLegacy whether the chain belongs to `iptables-legacy` instead of nf_tables
     public record Name(Nftables.Family family, String table, String chain, boolean isLegacy) {
-        /// Another chain of the same table.
+        /// Returns the name of another chain in the same table.
         public Name withChain(String other) {
             return new Name(family, table, other, isLegacy);
         }
 
-        /// The chain's name for users.
+        /// Returns the chain's description for messages, such as "chain INPUT of table ip filter".
         public String displayName() {
             return isLegacy
                     ? "chain %s of %s".formatted(chain, LegacyIptables.program(family))
@@ -34,23 +39,26 @@ public record FilterChain(Name name, Nftables.Hook hook, boolean dropsByPolicy, 
         }
     }
 
-    /// Which packets a rule applies to; each includes fewer than the one before.
+    /// Classifies how many packets a firewall rule matches, from the widest to the narrowest class.
     public enum Reach {
         ALL,
-        /// It asks only whether a packet is IPv4.
+        /// The rule tests only whether a packet is IPv4.
         IPV4,
-        /// It asks only for the protocol or a rate, like the rules that choose how to reject the rest.
+        /// The rule tests only the protocol or a rate limit, like the rules that choose how to reject all
+        /// remaining packets.
         BROAD,
+        /// The rule has specific conditions, such as addresses or ports.
         SOME;
 
+        /// Returns the narrower reach, which results from combining two conditions.
         Reach and(Reach other) {
             return compareTo(other) > 0 ? this : other;
         }
     }
 
-    /// What a rule does with its packets.
+    /// Classifies the action that a firewall rule takes on matching packets.
     public enum Verdict {
-        /// It only counts, logs or changes them.
+        /// The rule only counts, logs or modifies packets.
         NONE,
         DROP,
         REJECT,
@@ -59,21 +67,24 @@ public record FilterChain(Name name, Nftables.Hook hook, boolean dropsByPolicy, 
         OTHER
     }
 
-    /// @param handle the handle of nf_tables; with `iptables-legacy`, the rule's number in its chain
-    /// @param target the chain that it jumps to; otherwise empty
-    /// @param text contains the rule's comment, and the names of its interfaces and chains
+    /// A summary of one firewall rule.
+    ///
+    /// @param handle the rule's handle in nf_tables; with `iptables-legacy`, the rule's number in the chain
+    /// @param target the chain that the rule jumps to; otherwise empty
+    /// @param text a searchable string that contains the rule's comment and the names of interfaces and chains
     public record Rule(long handle, Reach reach, Verdict verdict, String target, String text) {
+        /// Returns whether the rule drops all IPv4 packets, with the IP version as the only condition.
         public boolean dropsIpv4() {
             return reach == Reach.IPV4 && verdict == Verdict.DROP;
         }
     }
 
-    /// The rules of a chain of its table.
+    /// Returns the rules of a chain in this chain's table; empty for an unknown chain.
     public List<Rule> rules(String chain) {
         return chains.getOrDefault(chain, List.of());
     }
 
-    /// This chain and those that rules of its table jump to.
+    /// Returns the names of this chain and of all chains that any rule of the table jumps to.
     public List<Name> selfAndJumpTargets() {
         Stream<String> targets = jumps().map(Rule::target).distinct().sorted();
         return Stream.concat(Stream.of(name), targets.map(name::withChain)).toList();
@@ -83,19 +94,21 @@ public record FilterChain(Name name, Nftables.Hook hook, boolean dropsByPolicy, 
         return chains.values().stream().flatMap(List::stream).filter(rule -> rule.verdict() == Verdict.JUMP);
     }
 
-    /// Whether it drops or rejects the packets that no rule accepts.
+    /// Returns whether the chain drops or rejects the packets that no rule accepts, by policy or by a catch-all
+    /// rule.
     public boolean dropsByDefault() {
         return dropsByPolicy || indexOfCatchAllDrop(rules(name.chain())).isPresent();
     }
 
-    /// Whether a rule of its table contains a name, such as an interface or chain.
+    /// Returns whether any rule of the table contains `word`, such as the name of an interface or a chain.
     public boolean mentions(String word) {
         return chains.values().stream()
                 .flatMap(List::stream)
                 .anyMatch(rule -> rule.text().contains(word));
     }
 
-    /// The chains that a packet passes if no rule decides it, from this one to the one in which the default begins.
+    /// Returns the chains that a packet traverses if no specific rule matches, from this base chain to the chain
+    /// where the default drop begins.
     public List<String> defaultPath() {
         List<String> path = new ArrayList<>(List.of(name.chain()));
         while (true) {
@@ -108,14 +121,15 @@ public record FilterChain(Name name, Nftables.Hook hook, boolean dropsByPolicy, 
         }
     }
 
-    /// Whether the end of the [#defaultPath] also drops packets that an administrator has chosen to send there.
+    /// Returns whether the drop at the end of [#defaultPath] also serves an administrator's deliberate rules:
+    /// `DOCKER-USER` or a conditional jump leads to the same drop.
     public boolean endsInExplicitDrop() {
         List<String> path = defaultPath();
         return path.contains(DOCKER_USER)
                 || jumps().anyMatch(jump -> jump.reach() != Reach.ALL && path.contains(jump.target()));
     }
 
-    /// The rules that a packet passes before the default drops it.
+    /// Returns the rules along [#defaultPath] that a packet traverses before the default drop.
     public List<Rule> rulesBeforeDefaultDrop() {
         return defaultPath().stream()
                 .map(this::rules)
@@ -123,16 +137,17 @@ public record FilterChain(Name name, Nftables.Hook hook, boolean dropsByPolicy, 
                 .toList();
     }
 
-    /// The chain on the [#defaultPath] with a rule that drops all of IPv4.
+    /// Returns the first chain of [#defaultPath] that has a rule that drops all IPv4 packets, if any.
     public Optional<String> findChainDroppingIpv4() {
         return defaultPath().stream()
                 .filter(chain -> rules(chain).stream().anyMatch(Rule::dropsIpv4))
                 .findFirst();
     }
 
-    /// Where the default begins: from this index on, rules only log and drop what no other rule has decided.
+    /// Returns the index at which the firewall's default rules begin. From that index on, rules only log and drop
+    /// the packets that no other rule has decided.
     ///
-    /// @param rules the rules of the last chain of the [#defaultPath], or some of them
+    /// @param rules all or some rules of the last chain of [#defaultPath]
     public int indexOfDefaultRules(List<Rule> rules) {
         int begin = indexOfCatchAllDrop(rules).orElse(rules.size());
         while (begin > 0 && isDefaultRule(rules.get(begin - 1), Reach.ALL)) {
@@ -153,7 +168,8 @@ public record FilterChain(Name name, Nftables.Hook hook, boolean dropsByPolicy, 
                 .findFirst();
     }
 
-    /// The kernel refuses loops of jumps, so this ends.
+    /// Returns whether a rule unconditionally drops or rejects packets, directly or through a jump. The recursion
+    /// ends because the kernel rejects loops of jumps.
     private boolean dropsAll(Rule rule) {
         return rule.reach() == Reach.ALL
                 && switch (rule.verdict()) {
@@ -166,9 +182,13 @@ public record FilterChain(Name name, Nftables.Hook hook, boolean dropsByPolicy, 
                 };
     }
 
-    /// A broad reject only chooses how the default answers. A drop with any condition is somebody's decision.
+    /// Returns whether a rule belongs to the firewall's default handling: logging, an unconditional drop, or a
+    /// broad reject.
     ///
-    /// @param arriving the packets that reach the rule
+    /// A broad reject only chooses how the default responds, while a drop with any condition is a deliberate
+    /// decision.
+    ///
+    /// @param arriving the class of packets that reach the rule
     private boolean isDefaultRule(Rule rule, Reach arriving) {
         Reach reach = arriving.and(rule.reach());
         return switch (rule.verdict()) {

@@ -18,7 +18,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Reads the nf_tables chains that filter incoming and forwarded packets, also those that `iptables` writes.
+/// Reads the nf_tables chains that filter incoming and forwarded packets, including the chains that `iptables`
+/// writes.
 ///
 /// Source: `linux/netfilter/nf_tables.h`, `nf_tables_compat.h`.
 public final class FilterChains {
@@ -28,12 +29,13 @@ public final class FilterChains {
     private static final int JUMP = -3;
     private static final int GO_TO = -4;
     private static final int RETURN = -5;
-    /// By the keys `nfproto`, `l4proto` and `pkttype`.
+    /// Classifies how many packets a rule matches if the rule tests the meta key `nfproto` (15), `l4proto` (16) or
+    /// `pkttype` (19).
     private static final Map<Integer, Reach> REACH_BY_META_KEY = Map.of(15, Reach.IPV4, 16, Reach.BROAD, 19, Reach.BROAD);
 
     private FilterChains() {}
 
-    /// All base chains at the input and forward hooks, of any table.
+    /// Reads the base chains of type `filter` at the input and forward hooks, from all IP tables of the namespace.
     public static List<FilterChain> read(Netlink netlink) throws IOException {
         List<FilterChain> found = new ArrayList<>();
         NetlinkMessage request = new NetlinkMessage("list chains", Nftables.SUBSYSTEM | GET_CHAIN, 0);

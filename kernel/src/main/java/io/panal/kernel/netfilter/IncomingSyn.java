@@ -6,9 +6,9 @@ import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.Optional;
 
-/// The first packet of a TCP connection from any other host.
+/// Models the SYN packet of a TCP connection from an arbitrary other host, for simulating firewall rules.
 ///
-/// @param device the interface by which it arrives
+/// @param device the interface on which the packet arrives
 public record IncomingSyn(Links.Link device, InetAddress destination, int port) {
     static final int SYN_FLAG = 2;
 
@@ -30,7 +30,7 @@ public record IncomingSyn(Links.Link device, InetAddress destination, int port) 
         return destination instanceof Inet6Address;
     }
 
-    /// Returns the value of an `NFT_META_…` key; empty if it is unknown.
+    /// Returns the packet's value for an `NFT_META_…` key; empty if the value is unknown.
     Optional<byte[]> meta(int key) {
         return switch (key) {
             case META_ETHER_TYPE -> Optional.of(Expression.port(isIpv6() ? 0x86dd : 0x0800));
@@ -43,7 +43,8 @@ public record IncomingSyn(Links.Link device, InetAddress destination, int port) 
         };
     }
 
-    /// Returns bytes of a header, in the form that [Registers] hold.
+    /// Returns a range of the packet's network or transport header as cells for [Registers], with negative markers
+    /// for unknown bytes.
     int[] payload(int base, int offset, int length) {
         int[] header = Registers.unknownCells(Math.max(HEADER_BYTES_MAX, offset + length));
         if (base == NETWORK_HEADER) {

@@ -14,7 +14,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Finds the nf_tables chain that keeps every other host from a local TCP port. It reads rules and sends no packet.
+/// Finds the nf_tables chain that blocks a local TCP port for all other hosts. Only reads rules, and sends no
+/// packet.
 ///
 /// Source: `linux/netfilter/nf_tables.h`.
 public final class InputPath {
@@ -23,14 +24,17 @@ public final class InputPath {
     private static final int INET_INGRESS = 5;
     private static final int CONNTRACK_PRIORITY = -200;
 
-    /// Lists the hooks in the order in which a packet passes them.
+    /// Lists the netfilter hooks that an incoming packet traverses, in order.
     private enum Stage {
         INGRESS,
         PREROUTING,
         INPUT
     }
 
+    /// An nf_tables chain on an incoming packet's path, with the hook, the priority and the default policy.
     private record BaseChain(FilterChain.Name name, Stage stage, int priority, Outcome policy) {
+        /// Returns the conntrack state that this chain sees for a SYN: new after conntrack has run, and
+        /// invalid before.
         int conntrackState() {
             boolean isTracked = stage == Stage.INPUT || (stage == Stage.PREROUTING && priority >= CONNTRACK_PRIORITY);
             return isTracked ? Expression.STATE_NEW : Expression.STATE_INVALID;
@@ -39,10 +43,10 @@ public final class InputPath {
 
     private InputPath() {}
 
-    /// Returns the first base chain that drops or rejects the packet whoever has sent it.
+    /// Returns the first base chain that drops or rejects the packet regardless of the sender.
     ///
-    /// @param isIgnored selects tables by their name
-    /// @return empty if some client may pass, also by a rule that is not understood
+    /// @param isIgnored a predicate for the names of tables to skip
+    /// @return empty if some client may pass, possibly through a rule that cannot be evaluated
     public static Optional<FilterChain.Name> findBlockingChain(
             Netlink netlink, IncomingSyn packet, Predicate<String> isIgnored) throws IOException {
         var request = new NetlinkMessage("list chains", Nftables.SUBSYSTEM | GET_CHAIN, 0);
@@ -69,7 +73,8 @@ public final class InputPath {
         return Optional.empty();
     }
 
-    /// Returns empty unless the packet passes the chain's hook.
+    /// Parses a chain from a netlink dump; returns empty unless the chain is attached to a hook that the packet
+    /// traverses.
     private static Optional<BaseChain> parseChain(NetlinkReply reply, IncomingSyn packet) {
         Attributes chain = reply.attributes(4);
         Optional<Attributes> hook = chain.children(4);

@@ -14,6 +14,8 @@ final class IptablesMatches {
 
     private IptablesMatches() {}
 
+    /// Evaluates an iptables match extension for a SYN to `port`. An unsupported extension yields [Match#MAYBE].
+    ///
     /// @param state the bit of the packet's conntrack state
     static Match evaluate(Attributes match, int port, int state) {
         ByteBuffer options = ByteBuffer.wrap(match.bytes(3).orElse(new byte[0])).order(ByteOrder.nativeOrder());

@@ -51,7 +51,7 @@ public final class LegacyIptables {
 
     private LegacyIptables() {}
 
-    /// IPv4 and IPv6 have separate tables.
+    /// Holds the constants that differ between the separate legacy tables of IPv4 and IPv6.
     private enum Family {
         IPV4(Nftables.Family.IPV4, 0, "ip_tables_names", 88),
         IPV6(Nftables.Family.IPV6, 41, "ip6_tables_names", 140);
@@ -59,7 +59,7 @@ public final class LegacyIptables {
         private final Nftables.Family family;
         private final int socketOptionLevel;
         private final String tableNamesFile;
-        /// Offset in an entry of its target's offset.
+        /// The byte position of the field `target_offset` within a rule entry.
         private final int targetOffsetPosition;
 
         Family(Nftables.Family family, int socketOptionLevel, String tableNamesFile, int targetOffsetPosition) {
@@ -70,12 +70,13 @@ public final class LegacyIptables {
         }
     }
 
-    /// What is cheap to read of a filter table, and differs after nearly every change.
+    /// A fingerprint of a legacy filter table that is cheap to read and differs after nearly every change.
     ///
-    /// @param layout its size, where the chains INPUT and FORWARD end, and their policies
+    /// @param layout the table's size, and the end offsets and policies of the chains INPUT and FORWARD
     public record TableFingerprint(Nftables.Family family, List<Integer> layout) {}
 
-    /// The filter tables of the calling thread's namespace. Reading them does not create them.
+    /// Returns the fingerprints of the legacy filter tables in the calling thread's network namespace, without
+    /// creating missing tables.
     public static List<TableFingerprint> readFingerprints() throws IOException {
         List<TableFingerprint> shapes = new ArrayList<>();
         for (Family family : Family.values()) {
@@ -107,14 +108,15 @@ public final class LegacyIptables {
         }
     }
 
-    /// The program that lists and changes the tables of a family.
+    /// Returns the name of the command that lists and changes a family's tables: `iptables-legacy` or
+    /// `ip6tables-legacy`.
     public static String program(Nftables.Family family) {
         return family == Nftables.Family.IPV6 ? "ip6tables-legacy" : "iptables-legacy";
     }
 
-    /// The chains INPUT and FORWARD.
+    /// Parses the chains INPUT and FORWARD from a listing of the filter table.
     ///
-    /// @param listing what the program prints with `-S`
+    /// @param listing the output of `iptables-legacy -S`
     public static List<FilterChain> chains(Nftables.Family family, String listing) {
         List<String> lines = listing.lines().toList();
         Set<String> declared = Set.copyOf(lines);
@@ -144,7 +146,9 @@ public final class LegacyIptables {
         return PROTOCOL_OR_RATE_MATCH.matcher(match).matches() ? FilterChain.Reach.BROAD : FilterChain.Reach.SOME;
     }
 
-    /// @param target the target of iptables, unless it is a chain
+    /// Classifies a built-in iptables target, such as `DROP` or `LOG`.
+    ///
+    /// @param target the target's name, which must not be a chain; empty for a rule without a target
     static FilterChain.Verdict verdictOf(String target) {
         return switch (target) {
             case "", "LOG", "NFLOG" -> FilterChain.Verdict.NONE;
@@ -155,7 +159,9 @@ public final class LegacyIptables {
         };
     }
 
-    /// @param request receives the table's name at its beginning
+    /// Queries the legacy filter table with `getsockopt`, and returns the kernel's response.
+    ///
+    /// @param request the request buffer; the table's name is written to the beginning
     private static ByteBuffer queryFilterTable(int descriptor, Family family, int option, ByteBuffer request) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             request.put(0, FILTER.getBytes(StandardCharsets.US_ASCII));

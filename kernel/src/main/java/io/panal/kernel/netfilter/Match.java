@@ -1,9 +1,10 @@
 package io.panal.kernel.netfilter;
 
-/// Says for which clients a rule's condition holds.
+/// A three-valued result: whether a firewall rule's condition holds for no client, possibly for some, or for all
+/// clients.
 enum Match {
     NEVER,
-    /// It depends on the client, or on something that is not evaluated.
+    /// The result depends on the client, or on something that is not evaluated.
     MAYBE,
     ALWAYS;
 

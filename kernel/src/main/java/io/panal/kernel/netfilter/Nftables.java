@@ -11,10 +11,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/// A change of one nf_tables table, which the kernel applies as a whole or not at all.
+/// Builds a transaction on one nf_tables table, which the kernel applies atomically.
 ///
-/// Written directly in netlink's format: a process of `nft` takes two hundred times as long, and its grammar lacks a
-/// rule that the routing mesh needs. Source: `linux/netfilter/nf_tables.h`.
+/// The transaction is encoded directly as netlink messages: running `nft` takes two hundred times as long, and the
+/// grammar of `nft` lacks a rule that the routing mesh needs. Source: `linux/netfilter/nf_tables.h`.
 public final class Nftables {
     static final int SUBSYSTEM = 10 << 8;
     private static final int BATCH_BEGIN = 16;
@@ -44,14 +44,16 @@ public final class Nftables {
     private final String table;
     private final List<NetlinkMessage> messages = new ArrayList<>();
 
-    /// @param table its name
+    /// Begins an empty transaction on one table. Nothing reaches the kernel before [#commit].
+    ///
+    /// @param table the table's name
     public Nftables(Family family, String table) {
         this.family = family;
         this.table = table;
         messages.add(batchDelimiter(BATCH_BEGIN));
     }
 
-    /// Families of tables; `INET` covers IPv4 and IPv6.
+    /// The address families of nf_tables tables; `INET` covers IPv4 and IPv6.
     public enum Family {
         INET(1),
         IPV4(2),
@@ -69,7 +71,7 @@ public final class Nftables {
             return number;
         }
 
-        /// The name that `nft` uses.
+        /// Returns the family's name in the syntax of `nft`, such as `ip6`.
         public String nftName() {
             return switch (this) {
                 case INET -> "inet";
@@ -81,7 +83,7 @@ public final class Nftables {
         }
     }
 
-    /// Netfilter hooks; the numbers are the kernel's.
+    /// The netfilter hooks to which a base chain can attach, with the kernel's numbers.
     public enum Hook {
         PREROUTING(0),
         INPUT(1),
@@ -100,7 +102,7 @@ public final class Nftables {
         }
     }
 
-    /// Data types of keys and values, which `nft list` uses to print them.
+    /// The data types of set keys and map values, which `nft list` uses for printing.
     public enum Type {
         ADDRESS4(7, 4),
         ADDRESS6(8, 16),
@@ -119,6 +121,7 @@ public final class Nftables {
             this.bytes = bytes;
         }
 
+        /// Returns the type number of a concatenation of types, with six bits for each type.
         private static int number(List<Type> types) {
             return types.stream().mapToInt(type -> type.number).reduce(0, (combined, typeNumber) -> combined << 6 | typeNumber);
         }
@@ -130,22 +133,25 @@ public final class Nftables {
         }
     }
 
-    /// A key, and its value in a map, in the kernel's format: each part padded to four bytes.
+    /// An element of an nf_tables set or map: a key and, in a map, a value. Both are in the kernel's format, with
+    /// each component padded to four bytes.
     public static final class Element {
         private final byte[] key;
         private final byte[] value;
 
+        /// Creates a map element from copies of the encoded key and value.
         public Element(byte[] key, byte[] value) {
             this.key = key.clone();
             this.value = value.clone();
         }
 
+        /// Creates a set element, which has a key and no value.
         public static Element of(byte[] key) {
             return new Element(key, new byte[0]);
         }
     }
 
-    /// Creates the table without content; an existing one is emptied.
+    /// Creates the table without content, and replaces an existing table of the same name.
     public Nftables recreateTable() {
         addTableMessage(NEW_TABLE);
         addTableMessage(DELETE_TABLE);
@@ -153,7 +159,7 @@ public final class Nftables {
         return this;
     }
 
-    /// Removes the table, if it exists.
+    /// Removes the table with all chains and sets. A missing table is no error.
     public Nftables removeTable() {
         addTableMessage(NEW_TABLE);
         addTableMessage(DELETE_TABLE);
@@ -165,15 +171,16 @@ public final class Nftables {
                 .text(1, table);
     }
 
-    /// Adds a chain that other chains jump to.
+    /// Adds a regular chain without a hook, which other chains can jump to.
     public Nftables chain(String name) {
         addMessage("add chain " + name, NEW_CHAIN, CREATE).text(1, table).text(3, name);
         return this;
     }
 
-    /// Adds a base chain at a hook.
+    /// Adds a base chain at a netfilter hook.
     ///
-    /// @param type `filter`, `nat` or `route`
+    /// @param type the chain type: `filter`, `nat` or `route`
+    /// @param priority the order at the hook; lower numbers run first
     public Nftables chain(String name, String type, Hook hook, int priority) {
         addMessage("add chain " + name, NEW_CHAIN, CREATE)
                 .text(1, table)
@@ -193,7 +200,7 @@ public final class Nftables {
         return this;
     }
 
-    /// Removes a chain with its rules. No rule or map may refer to it.
+    /// Removes a chain with all rules. No rule or map may still refer to the chain.
     public Nftables removeChain(String name) {
         addMessage("remove chain " + name, DELETE_CHAIN, 0).text(1, table).text(3, name);
         return this;
@@ -205,9 +212,9 @@ public final class Nftables {
         return this;
     }
 
-    /// Adds a rule with a comment to a chain of any program.
+    /// Adds a rule with a comment to a chain, which may belong to another program.
     ///
-    /// @param before the handle of the rule that follows it; empty appends it
+    /// @param before the handle of the rule to insert before; empty to append
     public Nftables insertRule(String chain, Optional<Long> before, String comment, Expression... expressions) {
         // The format of `nft` and `iptables`: type 0, length, and the text with a final zero.
         byte[] text = comment.getBytes(StandardCharsets.UTF_8);
@@ -219,6 +226,7 @@ public final class Nftables {
         return this;
     }
 
+    /// Removes the rule with the kernel's `handle` from a chain.
     public Nftables removeRule(String chain, long handle) {
         addMessage("remove rule from " + chain, DELETE_RULE, 0)
                 .text(1, table)
@@ -243,18 +251,22 @@ public final class Nftables {
                 });
     }
 
+    /// Adds an empty named set whose keys are the concatenation of the types in `key`.
     public Nftables set(String name, Type... key) {
         newSet(name, List.of(key));
         return this;
     }
 
-    /// Adds a set whose elements the kernel removes when their time is over.
+    /// Adds a set whose elements the kernel removes after a timeout.
     public Nftables expiringSet(String name, Type key) {
         newSet(name, List.of(key)).big32(3, SET_FLAG_TIMEOUT);
         return this;
     }
 
-    /// Replaces all elements of an [#expiringSet]. Adding an element again would not renew it in every kernel.
+    /// Replaces all elements of an [#expiringSet]. Merely adding an element again would not renew the timeout in
+    /// every kernel.
+    ///
+    /// @param life the elements' timeout; below 20 ms the set is left empty
     public Nftables refill(String set, List<Element> elements, Duration life) {
         addMessage("empty " + set, DELETE_ELEMENT, 0).text(1, table).text(2, set);
         // A time-out of zero means for ever, and the kernel rounds down to its ticks.
@@ -263,13 +275,14 @@ public final class Nftables {
                 : addElementMessages(set, NEW_ELEMENT, elements, (message, _) -> message.bytes(4, big64(life.toMillis())));
     }
 
-    /// Adds a set of interface names. `nft` lists them as empty unless the user data say that they are in
-    /// the host's byte order.
+    /// Adds a set of interface names. The user data declare the host's byte order, because `nft` would otherwise
+    /// list the names as empty.
     public Nftables interfaceSet(String name) {
         newSet(name, List.of(Type.INTERFACE)).bytes(13, Field.entry(0, Expression.host32(1)));
         return this;
     }
 
+    /// Adds an empty named map whose keys and values are concatenations of fields.
     public Nftables map(String name, List<Field> key, List<Field> value) {
         newSet(name, Field.types(key))
                 .big32(3, SET_FLAG_MAP)
@@ -279,7 +292,7 @@ public final class Nftables {
         return this;
     }
 
-    /// Adds a map from keys to chains.
+    /// Adds an empty verdict map, which maps keys to the chains in which packets continue.
     public Nftables verdictMap(String name, Type... key) {
         newSet(name, List.of(key)).big32(3, SET_FLAG_MAP).big32(6, TYPE_VERDICT).big32(7, 0);
         return this;
@@ -294,6 +307,7 @@ public final class Nftables {
                 .big32(10, messages.size());
     }
 
+    /// Adds elements to a named set or map.
     public Nftables add(String set, List<Element> elements) {
         return addElementMessages(set, NEW_ELEMENT, elements, (message, element) -> {
             if (element.value.length > 0) {
@@ -302,7 +316,7 @@ public final class Nftables {
         });
     }
 
-    /// Adds a key to a verdict map; its packets continue in `chain`.
+    /// Adds an element to a verdict map, so that packets with the key continue in `chain`.
     public Nftables goTo(String map, byte[] key, String chain) {
         return addElementMessages(
                 map,
@@ -313,6 +327,7 @@ public final class Nftables {
                         data -> data.nest(2, verdict -> verdict.big32(1, GOTO).text(2, chain))));
     }
 
+    /// Removes elements from a named set or map by key.
     public Nftables remove(String set, List<byte[]> keys) {
         return addElementMessages(set, DELETE_ELEMENT, keys.stream().map(Element::of).toList(), (message, element) -> {});
     }
@@ -335,19 +350,21 @@ public final class Nftables {
         return this;
     }
 
+    /// Writes the attributes that follow a set element's key, such as a value or a timeout.
     @FunctionalInterface
     private interface ValueWriter {
+        /// Appends the attributes of `element`, apart from the key, to the netlink message.
         void write(NetlinkMessage entry, Element element);
     }
 
-    /// Whether the change contains nothing.
+    /// Returns whether the transaction contains no changes.
     public boolean isEmpty() {
         return messages.size() == 1;
     }
 
-    /// Sends the change to the kernel.
+    /// Sends the transaction to the kernel, unless the transaction is empty.
     ///
-    /// @throws KernelException if the kernel refused the change; it then applied nothing
+    /// @throws KernelException if the kernel rejected the transaction, in which case nothing was applied
     public void commit(Netlink netlink) throws IOException {
         if (!isEmpty()) {
             List<NetlinkMessage> all = new ArrayList<>(messages);
@@ -356,7 +373,8 @@ public final class Nftables {
         }
     }
 
-    /// The number of changes to the nf_tables of the socket's namespace, by any program.
+    /// Returns the generation counter of nf_tables in the socket's namespace, which increases with each change by
+    /// any program.
     public static int generation(Netlink netlink) throws IOException {
         return netlink.queryNumber("read the generation of nf_tables", SUBSYSTEM | GET_GENERATION)
                 .orElse(0);

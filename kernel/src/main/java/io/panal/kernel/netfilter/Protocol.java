@@ -1,6 +1,6 @@
 package io.panal.kernel.netfilter;
 
-/// Transport protocols for published ports.
+/// The transport protocols that published ports can use.
 public enum Protocol {
     TCP(6),
     UDP(17);
@@ -11,12 +11,12 @@ public enum Protocol {
         this.number = number;
     }
 
-    /// The number in the IP header.
+    /// Returns the protocol's number in the IP header.
     public byte number() {
         return (byte) number;
     }
 
-    /// `tcp` or `udp`, the names that Docker uses.
+    /// Returns the protocol's name as Docker writes the name: `tcp` or `udp`.
     public String word() {
         return switch (this) {
             case TCP -> "tcp";

@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 ///
 /// Each cell holds a byte from 0 to 255, or a negative marker.
 final class Registers {
-    /// Marks the first byte of the client's address, which may be any but a loopback address.
+    /// Marks the cell with the first byte of the client's address, which is unknown but is not a loopback address.
     static final int SOURCE = -2;
 
     private static final int UNKNOWN = -1;
@@ -28,23 +28,24 @@ final class Registers {
         return IntStream.range(0, bytes.length).map(at -> bytes[at] & 0xff).toArray();
     }
 
-    /// Registers 1 to 4 have 16 bytes, and overlap those of four bytes that begin with [Expression#FIRST].
+    /// Returns the index of a register's first cell. Registers 1 to 4 have 16 bytes, and overlap the four-byte
+    /// registers that begin with [Expression#FIRST].
     private static int offset(int register) {
         return register < Expression.FIRST ? WIDE_REGISTER_BYTES * register : WIDE_REGISTER_BYTES + 4 * (register - Expression.FIRST);
     }
 
-    /// Stores a value, padded with zeros to whole registers.
+    /// Stores a value starting at a register, padded with zeros to whole registers.
     void store(int register, int[] content) {
         int[] padded = Arrays.copyOf(content, (content.length + 3) & ~3);
         System.arraycopy(padded, 0, cells, offset(register), padded.length);
     }
 
-    /// Marks a register and all later ones as unknown.
+    /// Marks a register and all later registers as unknown.
     void forgetFrom(int register) {
         Arrays.fill(cells, offset(register), ALL_REGISTERS_BYTES, UNKNOWN);
     }
 
-    /// Returns a register's bytes; empty unless all are known.
+    /// Returns `length` bytes starting at a register; empty unless all the bytes are known.
     Optional<byte[]> read(int register, int length) {
         byte[] bytes = new byte[length];
         for (int at = 0; at < length; at++) {
@@ -57,7 +58,7 @@ final class Registers {
         return Optional.of(bytes);
     }
 
-    /// Computes `(register & mask) ^ toggled`.
+    /// Computes `(register & mask) ^ toggled`. A result byte that depends on an unknown byte stays unknown.
     int[] mask(int register, byte[] mask, byte[] toggled) {
         int[] result = unknownCells(mask.length);
         for (int at = 0; at < mask.length; at++) {

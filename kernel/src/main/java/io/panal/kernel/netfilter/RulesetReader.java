@@ -20,6 +20,7 @@ record RulesetReader(Netlink netlink, Nftables.Family family, String table) {
     private static final int DORMANT = 1;
     private static final int CATCH_ALL = 2;
 
+    /// Returns whether the table exists and is not dormant.
     boolean isActive() throws IOException {
         return queryFirst(request(GET_TABLE))
                 .flatMap(found -> found.big32(2))
@@ -35,11 +36,13 @@ record RulesetReader(Netlink netlink, Nftables.Family family, String table) {
                 .toList();
     }
 
+    /// Returns the length of a set's keys; empty if the set does not exist.
     Optional<Integer> keyBytes(String set) throws IOException {
         return queryFirst(request(GET_SET).text(2, set)).flatMap(found -> found.big32(5));
     }
 
-    /// Returns the element that matches a key: the key itself, its interval, or `*`.
+    /// Returns the element of a set that matches a key: an equal key, an interval that contains the key, or the
+    /// catch-all element `*`.
     Optional<Attributes> findElement(String set, byte[] key) throws IOException {
         Optional<Attributes> found =
                 queryFirst(elementRequest(set, element -> element.nest(1, data -> data.bytes(1, key))));

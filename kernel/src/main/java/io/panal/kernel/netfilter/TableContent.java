@@ -16,12 +16,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// The content of an nf_tables table, in a form that can be compared with another table's.
+/// A snapshot of an nf_tables table in a form that can be compared, to detect drift from the desired rules.
 ///
-/// It leaves out handles and use counts, which differ between equal tables.
+/// Omits handles and use counts, which differ between equal tables.
 ///
-/// @param parts the table's flags, its chains, their rules in order, its sets and their elements; each key is a name
-///     for users
+/// @param parts the table's flags, chains, ordered rules, sets and set elements; each key describes the part for
+///     users
 public record TableContent(Map<String, List<String>> parts) {
     private static final int SUBSYSTEM = 10 << 8;
     private static final int GET_TABLE = 1;
@@ -36,7 +36,7 @@ public record TableContent(Map<String, List<String>> parts) {
         parts = Map.copyOf(parts);
     }
 
-    /// Reads a table; empty if it does not exist.
+    /// Reads a table with all chains, rules, sets and elements from the kernel; empty if the table does not exist.
     public static Optional<TableContent> read(Netlink netlink, Nftables.Family family, String table)
             throws IOException {
         Map<String, List<String>> parts = new TreeMap<>();
@@ -64,6 +64,8 @@ public record TableContent(Map<String, List<String>> parts) {
         return Optional.of(new TableContent(parts));
     }
 
+    /// Lists the table's objects of the kind that the message type `request` selects: the table, chains, rules or
+    /// sets.
     private static List<NetlinkReply.Attributes> dumpObjects(
             Netlink netlink, Nftables.Family family, String table, int request) throws IOException {
         NetlinkMessage message = new NetlinkMessage("list table " + table, SUBSYSTEM | request, 0);
@@ -101,8 +103,8 @@ public record TableContent(Map<String, List<String>> parts) {
         return attributes.bytes(type).map(HexFormat.of()::formatHex).orElse("");
     }
 
-    /// Describes the differences from a wanted table, sorted by part. Additional chains and sets that no wanted
-    /// part refers to do not count.
+    /// Describes each part that is missing, added or changed compared with the desired table, sorted by part.
+    /// Additional sets, and additional chains without a hook, are ignored.
     public List<String> differencesFrom(TableContent expected) {
         List<String> differences = new ArrayList<>();
         Set<String> names = new TreeSet<>(expected.parts.keySet());

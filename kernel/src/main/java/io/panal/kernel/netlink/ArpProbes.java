@@ -16,8 +16,8 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
 
-/// Finds out by ARP whether another host uses an IPv4 address of this one (duplicate address detection). Not for
-/// concurrent use.
+/// Detects with ARP whether another host uses an IPv4 address of this host (duplicate address detection). Not
+/// thread-safe.
 ///
 /// Source: RFC 5227, 2.1.1; packet(7).
 public final class ArpProbes implements Closeable {
@@ -39,9 +39,9 @@ public final class ArpProbes implements Closeable {
         this.namespace = namespace;
     }
 
-    /// Sends one ARP probe; [#conflictingMac] reads the replies later.
+    /// Broadcasts one ARP probe for a local address; [#conflictingMac] reads the replies later.
     ///
-    /// @return empty if no interface with a MAC has the address
+    /// @return the open probe, or empty if no interface with a MAC has the address
     /// @throws IOException if the interface is down
     public static Optional<ArpProbes> send(NetworkNamespace namespace, Inet4Address address) throws IOException {
         return namespace.enter(() -> {
@@ -56,6 +56,8 @@ public final class ArpProbes implements Closeable {
         });
     }
 
+    /// Opens a packet socket in the calling thread's namespace, sends the probe, and returns the socket's
+    /// descriptor.
     private static int openSocketAndProbe(int link, Inet4Address address, byte[] mac) throws IOException {
         int descriptor = Sockets.frameSocket(ETHER_TYPE_ARP, link);
         try {
@@ -67,7 +69,8 @@ public final class ArpProbes implements Closeable {
         }
     }
 
-    /// The sender's IP address is zero, so that no receiver changes its ARP table.
+    /// Builds the Ethernet frame of an ARP probe. The sender's IP address is zero, so that no receiver updates its
+    /// ARP table.
     private static byte[] buildProbeFrame(Inet4Address address, byte[] mac) {
         return ByteBuffer.allocate(ARP_FRAME_BYTES)
                 .put(BROADCAST_MAC)
@@ -84,7 +87,8 @@ public final class ArpProbes implements Closeable {
                 .array();
     }
 
-    /// The MAC of another host that replied for the address, such as `02:42:0a:00:00:0c`. Returns at once.
+    /// Returns the MAC of another host that has replied for the probed address, such as `02:42:0a:00:00:0c`. Does
+    /// not wait for replies.
     public Optional<String> conflictingMac() throws IOException {
         Optional<String> conflicting = Optional.empty();
         try (Arena arena = Arena.ofConfined()) {
@@ -105,7 +109,8 @@ public final class ArpProbes implements Closeable {
         return Arrays.equals(frame, SENDER_IP_OFFSET, SENDER_IP_OFFSET + 4, address.getAddress(), 0, 4);
     }
 
-    /// Each interface of this host in the same segment replies for all of the host's addresses.
+    /// Returns whether a MAC belongs to this host. Every local interface in the same segment replies for all of
+    /// the host's addresses, which is no conflict.
     private boolean isLocalMac(String mac) throws IOException {
         try (Netlink route = Netlink.route(namespace)) {
             return Links.macs(route).stream().map(MAC::formatHex).anyMatch(mac::equals);

@@ -11,7 +11,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
-/// Creates, changes, removes and lists network interfaces (links) by rtnetlink.
+/// Lists network interfaces (links), and builds the rtnetlink requests that create, change and remove interfaces.
 ///
 /// Source: rtnetlink(7), `linux/if_link.h`.
 public final class Links {
@@ -33,6 +33,7 @@ public final class Links {
     private static final int IFLA_LINKINFO = 18;
     private static final int IFLA_IFALIAS = 20;
     private static final int IFLA_GROUP = 27;
+    /// The link group in which [#removeAll] collects interfaces, to delete all with one request.
     private static final int REMOVAL_GROUP = 0x70616e;
     private static final int IFLA_AF_SPEC = 26;
     private static final int AF_INET6 = 10;
@@ -47,6 +48,7 @@ public final class Links {
 
     private static final int IFLA_LINK = 5;
     private static final int VLAN_ID = 1;
+    /// The attribute for the mode of a macvlan or ipvlan interface.
     private static final int CHILD_MODE = 1;
     private static final int IPVLAN_FLAGS = 2;
 
@@ -62,9 +64,11 @@ public final class Links {
     private static final int VXLAN_PORT = 15;
     private static final int VXLAN_LOCAL6 = 17;
 
-    /// Source ports of VXLAN packets between hosts; the kernel chooses one by the hash of the inner connection.
-    /// Firewalls and cloud security groups then track at most 256 connections for two hosts, instead of two for
-    /// each inner connection. 256 are enough to use all queues of a network card.
+    /// The start of the UDP source port range for VXLAN packets; the kernel picks a port by the hash of the inner
+    /// connection.
+    ///
+    /// With 256 ports, firewalls and cloud security groups track at most 256 connections for a pair of hosts,
+    /// instead of two for each inner connection. 256 ports are enough to use all queues of a network card.
     private static final int FIRST_SOURCE_PORT = 49_152;
 
     private static final int SOURCE_PORT_COUNT = 256;
@@ -83,19 +87,19 @@ public final class Links {
 
     private Links() {}
 
-    /// An existing interface.
+    /// A network interface as the kernel reports the interface.
     ///
-    /// @param master index of the bridge that it is a port of, or 0
-    /// @param alias free text that a program attached to it, often empty
+    /// @param master the index of the bridge of which the interface is a port, or 0
+    /// @param alias the free text that a program has attached, often empty
     public record Link(int index, String name, int mtu, boolean up, int master, String alias) {}
 
-    /// An interface that a request creates in another namespace.
+    /// The name and MAC of an interface to create in another network namespace.
     ///
-    /// @param mac such as `02:42:0a:00:00:02`
+    /// @param mac the MAC address, such as `02:42:0a:00:00:02`
     public record NamespaceLink(String name, String mac) {
         private static final HexFormat MAC_FORMAT = HexFormat.ofDelimiter(":");
 
-        /// Derives the MAC [from an address][Links#macOf].
+        /// Describes an interface whose MAC is derived from an IP address with [Links#macOf].
         public static NamespaceLink of(String name, InetAddress address) {
             return new NamespaceLink(name, MAC_FORMAT.formatHex(macOf(address)));
         }
@@ -105,14 +109,14 @@ public final class Links {
         }
     }
 
-    /// All interfaces of the socket's namespace, in the kernel's order.
+    /// Returns all interfaces of the socket's network namespace, in the kernel's order.
     public static List<Link> list(Netlink netlink) throws IOException {
         NetlinkMessage request = new NetlinkMessage("list links", RTM_GETLINK, 0);
         header(request, 0, 0, 0).number32(IFLA_EXT_MASK, RTEXT_FILTER_SKIP_STATS);
         return netlink.dump(request).stream().map(Links::parseLink).toList();
     }
 
-    /// The MACs of all interfaces that have one.
+    /// Returns the MAC addresses of all interfaces in the socket's network namespace.
     public static List<byte[]> macs(Netlink netlink) throws IOException {
         NetlinkMessage request = new NetlinkMessage("list links", RTM_GETLINK, 0);
         header(request, 0, 0, 0).number32(IFLA_EXT_MASK, RTEXT_FILTER_SKIP_STATS);
@@ -121,7 +125,8 @@ public final class Links {
                 .toList();
     }
 
-    /// The type of an interface, such as `bridge`; empty for hardware, `lo` and a missing interface.
+    /// Returns the type of a virtual interface, such as `bridge`; empty for hardware, for `lo` and for a missing
+    /// interface.
     public static Optional<String> kind(Netlink netlink, String name) throws IOException {
         return netlink.query(findByNameRequest(name)).stream()
                 .findFirst()
@@ -129,14 +134,15 @@ public final class Links {
                 .flatMap(info -> info.text(INFO_KIND));
     }
 
-    /// Finds an interface by name.
+    /// Looks up an interface by name; empty if the socket's namespace has no such interface.
     public static Optional<Link> find(Netlink netlink, String name) throws IOException {
         return netlink.query(findByNameRequest(name)).stream().map(Links::parseLink).findFirst();
     }
 
-    /// Finds an interface by index.
+    /// Looks up an interface by index; empty if the interface does not exist.
     ///
-    /// @param index 0 means none, as in a blackhole route or one with several next hops
+    /// @param index the interface index; 0 means no interface, as in a blackhole route or a route with several
+    ///     next hops
     public static Optional<Link> find(Netlink netlink, int index) throws IOException {
         if (index == 0) {
             return Optional.empty();
@@ -153,7 +159,9 @@ public final class Links {
                 .ignoreErrors(KernelException.ENODEV);
     }
 
-    /// Finds an interface by name; fails with [KernelException#ENODEV] if it is missing.
+    /// Looks up an interface that must exist.
+    ///
+    /// @throws KernelException with [KernelException#ENODEV] if the interface is missing
     public static Link require(Netlink netlink, String name) throws IOException {
         return find(netlink, name).orElseThrow(() -> new KernelException("find link " + name, KernelException.ENODEV));
     }
@@ -169,7 +177,7 @@ public final class Links {
                 attributes.text(IFLA_IFALIAS).orElse(""));
     }
 
-    /// Creates a bridge without STP, ageing and multicast snooping, and sets it up.
+    /// Builds the request that creates a bridge in the state up, without STP, ageing and multicast snooping.
     public static NetlinkMessage bridge(String name, int mtu) {
         NetlinkMessage message = new NetlinkMessage("create bridge " + name, RTM_NEWLINK, CREATE | EXCLUSIVE);
         header(message, 0, 0, FLAG_UP).text(IFLA_IFNAME, name).number32(IFLA_MTU, mtu);
@@ -183,8 +191,8 @@ public final class Links {
                                         .number8(BRIDGE_SNOOPING, 0)));
     }
 
-    /// Creates a bridge without multicast snooping, and sets it up. It learns MACs, and forgets them after some
-    /// time.
+    /// Builds the request that creates a bridge in the state up, without multicast snooping. The bridge learns
+    /// MACs and ages entries out.
     public static NetlinkMessage learningBridge(String name, byte[] mac) {
         NetlinkMessage message = new NetlinkMessage("create bridge " + name, RTM_NEWLINK, CREATE | EXCLUSIVE);
         header(message, 0, 0, FLAG_UP).text(IFLA_IFNAME, name).bytes(IFLA_ADDRESS, mac);
@@ -193,16 +201,17 @@ public final class Links {
                 info -> info.text(INFO_KIND, "bridge").nest(INFO_DATA, data -> data.number8(BRIDGE_SNOOPING, 0)));
     }
 
-    /// Configuration of a new VXLAN interface.
+    /// The configuration of a new VXLAN interface.
     ///
-    /// @param vni 1 to 16,777,215
-    /// @param local source address of its UDP packets, in the namespace of the request's socket
-    /// @param into the namespace that receives the interface; its UDP socket remains in that of the request's
+    /// @param vni the VXLAN network identifier, 1 to 16,777,215
+    /// @param local the source address of the UDP packets, in the namespace of the netlink socket
+    /// @param port the destination UDP port
+    /// @param into the namespace that receives the interface; the UDP socket stays in the namespace of the netlink
     ///     socket
     public record Vxlan(String name, int vni, InetAddress local, int port, int mtu, OpenDescriptor into) {}
 
-    /// Creates a VXLAN interface that does not learn, and answers ARP and neighbour discovery from its neighbour
-    /// table.
+    /// Builds the request that creates a VXLAN interface without MAC learning, which responds to ARP and neighbour
+    /// discovery from the neighbour table.
     public static NetlinkMessage vxlan(Vxlan desired) {
         NetlinkMessage message = new NetlinkMessage("create VXLAN " + desired.vni(), RTM_NEWLINK, CREATE | EXCLUSIVE);
         header(message, 0, 0, 0)
@@ -230,10 +239,10 @@ public final class Links {
                 .array();
     }
 
-    /// Creates an IPsec (xfrm) interface, which drops packets that no IPsec policy matches. It uses the IPsec state
-    /// of the namespace in which it was created, also after [#move].
+    /// Builds the request that creates an IPsec (xfrm) interface, which drops packets that no IPsec policy
+    /// matches. The interface keeps using the IPsec state of the original namespace after [#move].
     ///
-    /// @param interfaceId the interface id of the associations and policies of [Xfrm] that it uses
+    /// @param interfaceId the id that selects the associations and policies of [Xfrm] for this interface
     public static NetlinkMessage ipsec(String name, int interfaceId) {
         NetlinkMessage message = new NetlinkMessage("create IPsec interface " + name, RTM_NEWLINK, CREATE | EXCLUSIVE);
         return header(message, 0, 0, 0)
@@ -247,17 +256,17 @@ public final class Links {
                                                 .number32(XFRM_INTERFACE_ID, interfaceId)));
     }
 
-    /// Moves an interface to another namespace, and renames it.
+    /// Builds the request that moves an interface to another network namespace under a new name.
     public static NetlinkMessage move(int index, String name, OpenDescriptor into) {
         return header(new NetlinkMessage("move link " + name, RTM_NEWLINK, 0), 0, index, 0)
                 .text(IFLA_IFNAME, name)
                 .number32(IFLA_NET_NS_FD, into.number());
     }
 
-    /// Creates a veth pair, down: one end is a port of a bridge in this namespace, the other is in another
-    /// namespace.
+    /// Builds the request that creates a veth pair in the state down: one end is a port of a bridge in this
+    /// namespace, and the peer is in the namespace `into`.
     ///
-    /// @param master index of the bridge
+    /// @param master the index of the bridge
     public static NetlinkMessage vethPair(String port, int master, int mtu, NamespaceLink other, OpenDescriptor into) {
         NetlinkMessage message = new NetlinkMessage("create veth pair " + port, RTM_NEWLINK, CREATE | EXCLUSIVE);
         header(message, 0, 0, 0).text(IFLA_IFNAME, port).number32(IFLA_MTU, mtu).number32(IFLA_MASTER, master);
@@ -275,10 +284,10 @@ public final class Links {
                                                 .number32(IFLA_NET_NS_FD, into.number()))));
     }
 
-    /// Creates a VLAN interface, down.
+    /// Builds the request that creates a VLAN interface in the state down.
     ///
-    /// @param parent index of the interface that carries the tagged frames
-    /// @param number VLAN id, 1 to 4094
+    /// @param parent the index of the interface that carries the tagged frames
+    /// @param number the VLAN id, 1 to 4094
     public static NetlinkMessage vlan(String name, int parent, int number) {
         NetlinkMessage message = new NetlinkMessage("create VLAN " + name, RTM_NEWLINK, CREATE | EXCLUSIVE);
         return header(message, 0, 0, 0)
@@ -291,17 +300,17 @@ public final class Links {
 
     /// The type and mode of a macvlan or ipvlan interface.
     ///
-    /// @param kind  `macvlan` (own MAC) or `ipvlan` (the parent's MAC)
-    /// @param mode  the kind's mode, as numbered in `linux/if_link.h`
+    /// @param kind the driver: `macvlan` (a separate MAC) or `ipvlan` (the parent's MAC)
+    /// @param mode the driver's mode, as numbered in `linux/if_link.h`
     /// @param flags the flags of ipvlan: 1 for private, 2 for VEPA
     public record ChildType(String kind, int mode, int flags) {
         public static final String MACVLAN = "macvlan";
         public static final String IPVLAN = "ipvlan";
     }
 
-    /// Creates a macvlan or ipvlan interface in another namespace, down.
+    /// Builds the request that creates a macvlan or ipvlan interface in another namespace, in the state down.
     ///
-    /// @param parent index of the parent interface in this namespace
+    /// @param parent the index of the parent interface in this namespace
     public static NetlinkMessage child(NamespaceLink child, int parent, ChildType type, OpenDescriptor into) {
         NetlinkMessage message =
                 new NetlinkMessage("create %s %s".formatted(type.kind(), child.name()), RTM_NEWLINK, CREATE | EXCLUSIVE);
@@ -325,7 +334,7 @@ public final class Links {
                                 .nest(INFO_DATA, data -> data.number32(CHILD_MODE, type.mode())));
     }
 
-    /// Creates a veth pair with both ends in this namespace, down.
+    /// Builds the request that creates a veth pair with both ends in this namespace, in the state down.
     public static NetlinkMessage vethPair(String name, String other) {
         NetlinkMessage message = new NetlinkMessage("create veth pair " + name, RTM_NEWLINK, CREATE | EXCLUSIVE);
         return header(message, 0, 0, 0)
@@ -340,16 +349,18 @@ public final class Links {
                                                 peer -> header(peer, 0, 0, 0).text(IFLA_IFNAME, other))));
     }
 
+    /// Builds the request that brings up the interface with this index.
     public static NetlinkMessage up(int index) {
         return header(new NetlinkMessage("set link up", RTM_NEWLINK, 0), 0, index, FLAG_UP);
     }
 
+    /// Builds the request that brings up the interface with this name.
     public static NetlinkMessage up(String name) {
         return header(new NetlinkMessage("set link up " + name, RTM_NEWLINK, 0), 0, 0, FLAG_UP)
                 .text(IFLA_IFNAME, name);
     }
 
-    /// Disables IPv6 link-local addresses on an interface that is still down.
+    /// Builds the request that disables IPv6 link-local addresses on an interface that is still down.
     public static NetlinkMessage withoutLinkLocalAddress(String name) {
         NetlinkMessage message = new NetlinkMessage("disable the link-local address of " + name, RTM_SETLINK, 0);
         // A kernel without IPv6 assigns none.
@@ -361,40 +372,46 @@ public final class Links {
                 .ignoreErrors(KernelException.EAFNOSUPPORT);
     }
 
+    /// Builds the request that sets an interface's MTU.
     public static NetlinkMessage mtu(int index, int bytes) {
         return header(new NetlinkMessage("set MTU " + bytes, RTM_NEWLINK, 0), 0, index, 0)
                 .number32(IFLA_MTU, bytes);
     }
 
+    /// Builds the request that makes an interface a port of the bridge with the index `bridge`.
     public static NetlinkMessage master(int index, int bridge) {
         return header(new NetlinkMessage("add link to bridge", RTM_NEWLINK, 0), 0, index, 0)
                 .number32(IFLA_MASTER, bridge);
     }
 
-    /// Attaches text to an interface, by which Panal recognizes its own interfaces.
+    /// Builds the request that sets the alias of the interface with this index. Panal recognizes its own
+    /// interfaces by the alias.
     public static NetlinkMessage alias(int index, String text) {
         return header(new NetlinkMessage("set link alias", RTM_NEWLINK, 0), 0, index, 0).text(IFLA_IFALIAS, text);
     }
 
+    /// Builds the request that sets the alias (free text) of the interface with this name.
     public static NetlinkMessage alias(String name, String text) {
         return header(new NetlinkMessage("set alias of link " + name, RTM_NEWLINK, 0), 0, 0, 0)
                 .text(IFLA_IFNAME, name)
                 .text(IFLA_IFALIAS, text);
     }
 
-    /// Disables MAC learning and flooding of unknown destinations on a bridge port.
+    /// Builds the request that disables MAC learning and the flooding of unknown destinations on a bridge port.
     public static NetlinkMessage staticPort(int index) {
         NetlinkMessage message = new NetlinkMessage("set bridge port", RTM_SETLINK, 0);
         return header(message, AF_BRIDGE, index, 0)
                 .nest(IFLA_PROTINFO, port -> port.number8(PORT_LEARNING, 0).number8(PORT_FLOOD, 0));
     }
 
-    /// Isolates a bridge port: it exchanges frames with the bridge itself and with ports that are not isolated.
+    /// Builds the request that isolates a bridge port, which then exchanges frames only with the bridge itself and
+    /// with ports that are not isolated.
     public static NetlinkMessage isolatedPort(int index) {
         return enablePortOption("isolate bridge port", index, PORT_ISOLATED);
     }
 
-    /// Lets a bridge port send a frame back to where it came from (hairpin), which address translation may require.
+    /// Builds the request that enables hairpin mode, in which a bridge may send a frame back through the port of
+    /// arrival. NAT can require this mode.
     public static NetlinkMessage hairpinPort(int index) {
         return enablePortOption("enable hairpin mode of bridge port", index, PORT_HAIRPIN);
     }
@@ -404,14 +421,14 @@ public final class Links {
                 .nest(IFLA_PROTINFO, port -> port.number8(attribute, 1));
     }
 
-    /// Removes an interface, if it exists.
+    /// Builds the request that removes an interface; a missing interface is no error.
     public static NetlinkMessage remove(String name) {
         NetlinkMessage message = new NetlinkMessage("remove link " + name, RTM_DELLINK, 0);
         return header(message, 0, 0, 0).text(IFLA_IFNAME, name).ignoreErrors(KernelException.ENODEV);
     }
 
-    /// Removes interfaces as one group: the kernel waits about 0.1 seconds for each removal request, not for each
-    /// interface.
+    /// Builds the requests that remove several interfaces as one link group. The kernel waits about 0.1 seconds
+    /// for each removal request, not for each interface.
     public static List<NetlinkMessage> removeAll(List<Integer> indexes) {
         List<NetlinkMessage> messages = new ArrayList<>();
         for (int index : indexes) {
@@ -427,13 +444,14 @@ public final class Links {
         return messages;
     }
 
-    /// `02:42:` and the last four bytes of an IPv4 or IPv6 address.
+    /// Derives a MAC from an IPv4 or IPv6 address: `02:42:` followed by the address's last four bytes.
     public static byte[] macOf(InetAddress address) {
         byte[] bytes = address.getAddress();
         ByteBuffer mac = ByteBuffer.allocate(6).put((byte) 2).put((byte) 0x42);
         return mac.put(bytes, bytes.length - 4, 4).array();
     }
 
+    /// Appends the fixed header `ifinfomsg` to a request.
     private static NetlinkMessage header(NetlinkMessage message, int family, int index, int flags) {
         return message.fixed8(family)
                 .fixed8(0)

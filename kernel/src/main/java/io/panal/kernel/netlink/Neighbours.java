@@ -31,7 +31,9 @@ public final class Neighbours {
 
     private Neighbours() {}
 
-    /// A permanent neighbour entry; the MAC is in lower-case hex without colons.
+    /// A permanent entry of a neighbour table (ARP or IPv6 neighbour discovery).
+    ///
+    /// @param mac the MAC in lower-case hexadecimal digits, without colons
     public record Neighbour(InetAddress address, String mac) {}
 
     /// A static entry of a forwarding database (FDB).
@@ -39,7 +41,7 @@ public final class Neighbours {
     /// @param host the remote host of a VXLAN interface; empty for an entry of a bridge port
     public record FdbEntry(String mac, Optional<InetAddress> host) {}
 
-    /// The permanent neighbour entries of an interface.
+    /// Returns the permanent neighbour entries of the interface with the index `link`.
     public static List<Neighbour> neighbours(Netlink netlink, int link) throws IOException {
         return dump(netlink, 0).stream()
                 .filter(reply -> reply.body().getInt(4) == link)
@@ -54,7 +56,8 @@ public final class Neighbours {
                 .toList();
     }
 
-    /// The MAC of a neighbour that has just answered, such as `02:42:0a:00:00:0c`.
+    /// Returns the MAC of a neighbour that has responded recently (state `REACHABLE`), such as
+    /// `02:42:0a:00:00:0c`; otherwise empty.
     public static Optional<String> reachable(Netlink netlink, InetAddress address) throws IOException {
         return dump(netlink, Routes.family(address)).stream()
                 .filter(reply -> (reply.body().getShort(8) & STATE_REACHABLE) != 0)
@@ -65,7 +68,7 @@ public final class Neighbours {
                 .findFirst();
     }
 
-    /// The static FDB entries by interface: those of VXLAN interfaces, and those of bridge ports.
+    /// Returns the static FDB entries of all VXLAN interfaces and bridge ports, by interface index.
     public static Map<Integer, List<FdbEntry>> fdbEntries(Netlink netlink) throws IOException {
         return dump(netlink, Links.AF_BRIDGE).stream()
                 .collect(Collectors.groupingBy(
@@ -87,7 +90,8 @@ public final class Neighbours {
                 request.fixed8(family).fixed8(0).fixed16(0).fixed32(0).fixed32(0));
     }
 
-    /// Adds a permanent neighbour entry with the MAC [of the address][Links#macOf].
+    /// Builds the request that adds a permanent neighbour entry, with the MAC that [Links#macOf] derives from the
+    /// address.
     public static NetlinkMessage addNeighbour(int link, InetAddress address) {
         return message(
                         "add neighbour entry for " + address.getHostAddress(),
@@ -100,31 +104,36 @@ public final class Neighbours {
                 .bytes(NDA_LLADDR, Links.macOf(address));
     }
 
+    /// Builds the request that removes an interface's neighbour entry; a missing entry is no error.
     public static NetlinkMessage removeNeighbour(int link, InetAddress address) {
         return message("remove neighbour entry", RTM_DELNEIGH, link, Routes.family(address), 0, 0)
                 .bytes(NDA_DST, address.getAddress())
                 .ignoreErrors(KernelException.ENOENT);
     }
 
-    /// Adds an FDB entry to a VXLAN interface: `host` has the MAC.
+    /// Builds the request that adds an FDB entry to a VXLAN interface, so that frames for the MAC are tunnelled to
+    /// `host`.
     public static NetlinkMessage addVxlanEntry(int vxlan, byte[] mac, InetAddress host) {
         return message("add VXLAN FDB entry", RTM_NEWNEIGH, vxlan, Links.AF_BRIDGE, STATE_PERMANENT, FLAG_SELF)
                 .bytes(NDA_LLADDR, mac)
                 .bytes(NDA_DST, host.getAddress());
     }
 
-    /// Adds an FDB entry to a bridge: the port leads to the MAC.
+    /// Builds the request that adds a static FDB entry to a bridge, so that frames for the MAC leave through
+    /// `port`.
     public static NetlinkMessage addPortEntry(int port, byte[] mac) {
         return message("add bridge FDB entry", RTM_NEWNEIGH, port, Links.AF_BRIDGE, STATE_NO_ARP, FLAG_MASTER)
                 .bytes(NDA_LLADDR, mac);
     }
 
+    /// Builds the request that removes a MAC from a VXLAN interface's FDB; a missing entry is no error.
     public static NetlinkMessage removeVxlanEntry(int vxlan, byte[] mac) {
         return message("remove VXLAN FDB entry", RTM_DELNEIGH, vxlan, Links.AF_BRIDGE, 0, FLAG_SELF)
                 .bytes(NDA_LLADDR, mac)
                 .ignoreErrors(KernelException.ENOENT);
     }
 
+    /// Builds the request that removes a bridge port's FDB entry for a MAC; a missing entry is no error.
     public static NetlinkMessage removePortEntry(int port, byte[] mac) {
         return message("remove bridge FDB entry", RTM_DELNEIGH, port, Links.AF_BRIDGE, 0, FLAG_MASTER)
                 .bytes(NDA_LLADDR, mac)

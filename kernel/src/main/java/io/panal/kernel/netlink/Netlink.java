@@ -14,11 +14,10 @@ import java.nio.ByteOrder;
 import java.util.List;
 import java.util.Optional;
 
-/// A netlink socket: it sends requests to the kernel and reads the answers. It stays in the namespace in which it was
-/// opened.
+/// Sends requests to the kernel over a netlink socket, and reads the responses. The socket stays bound to the
+/// network namespace in which the socket was opened. Thread-safe.
 ///
-/// The kernel handles a request before the system call `send` returns, so no method waits for an answer. Safe for
-/// concurrent use.
+/// The kernel handles a request before the system call `send` returns, so no method waits for a response.
 public final class Netlink implements Closeable {
     private static final int NETLINK_ROUTE = 0;
     private static final int NETLINK_SOCK_DIAG = 4;
@@ -27,7 +26,8 @@ public final class Netlink implements Closeable {
 
     private static final int NLM_F_ACK = 4;
     private static final int NLM_F_DUMP = 0x300;
-    /// A dump takes about a millisecond; only changes without any pause interrupt so many in a row.
+    /// Limits the attempts at a dump that concurrent changes interrupt. A dump takes about a millisecond, so only
+    /// continuous changes interrupt that many dumps in a row.
     private static final int DUMP_ATTEMPTS_MAX = 100;
 
     private static final int SOL_SOCKET = 1;
@@ -52,7 +52,7 @@ public final class Netlink implements Closeable {
         this.portId = portId;
     }
 
-    /// Opens a socket for links, addresses, routes, routing rules and neighbours of a namespace.
+    /// Opens an rtnetlink socket for the links, addresses, routes, routing rules and neighbours of a namespace.
     public static Netlink route(NetworkNamespace namespace) throws IOException {
         return namespace.enter(Netlink::routeHere);
     }
@@ -62,7 +62,7 @@ public final class Netlink implements Closeable {
         return namespace.enter(Netlink::netfilterHere);
     }
 
-    /// Opens a socket that inspects the TCP sockets of a namespace.
+    /// Opens a sock_diag socket, which inspects the TCP sockets of a namespace.
     static Netlink sockets(NetworkNamespace namespace) throws IOException {
         return namespace.enter(() -> open(NETLINK_SOCK_DIAG));
     }
@@ -72,12 +72,12 @@ public final class Netlink implements Closeable {
         return open(NETLINK_XFRM);
     }
 
-    /// As [#route], in the calling thread's namespace.
+    /// Opens an rtnetlink socket for links, addresses and routes in the calling thread's network namespace.
     public static Netlink routeHere() throws IOException {
         return open(NETLINK_ROUTE);
     }
 
-    /// As [#netfilter], in the calling thread's namespace.
+    /// Opens a socket for nf_tables and conntrack in the calling thread's network namespace.
     public static Netlink netfilterHere() throws IOException {
         return open(NETLINK_NETFILTER);
     }
@@ -96,37 +96,40 @@ public final class Netlink implements Closeable {
         }
     }
 
-    /// Sends requests in one system call. The kernel handles them in order, and continues after a failed one.
+    /// Sends requests in one system call. The kernel handles the requests in order, and continues after a failure.
     ///
-    /// @throws KernelException the first failure that its message does not accept
+    /// @throws KernelException for the first error that the failed request does not treat as success
     public synchronized void send(List<NetlinkMessage> messages) throws IOException {
         if (!messages.isEmpty()) {
             NetlinkResponse _ = exchange(messages, messages.size() - 1, 0);
         }
     }
 
+    /// Sends requests to the kernel in one system call, in order.
+    ///
+    /// @throws KernelException for the first error that the failed request does not treat as success
     public void send(NetlinkMessage... messages) throws IOException {
         send(List.of(messages));
     }
 
-    /// Sends a netfilter batch, whose first and last messages mark its beginning and end. The kernel does not
-    /// acknowledge these two.
+    /// Sends a netfilter batch, which the kernel applies atomically. The first and last messages must be the batch
+    /// delimiters, which the kernel does not acknowledge.
     public synchronized void sendBatch(List<NetlinkMessage> messages) throws IOException {
         NetlinkResponse _ = exchange(messages, messages.size() - 2, 0);
         batches++;
     }
 
-    /// The number of batches that the kernel has applied for this socket.
+    /// Returns the number of netfilter batches that the kernel has applied for this socket.
     public synchronized int batches() {
         return batches;
     }
 
-    /// Lists all objects that match a request.
+    /// Lists all kernel objects that match a request.
     ///
-    /// If objects change during a dump, it may lack some or contain others twice. The kernel then marks it as
-    /// interrupted, and this method repeats it.
+    /// If objects change during a dump, the result may lack some objects or contain duplicates. The kernel then
+    /// marks the dump as interrupted, and this method retries.
     ///
-    /// @throws IOException also if the kernel interrupted all of 100 attempts
+    /// @throws IOException if the request fails, or all of 100 attempts were interrupted
     public synchronized List<NetlinkReply> dump(NetlinkMessage request) throws IOException {
         for (int attempt = 0; attempt < DUMP_ATTEMPTS_MAX; attempt++) {
             NetlinkResponse response = exchange(List.of(request), -1, NLM_F_DUMP);
@@ -139,17 +142,21 @@ public final class Netlink implements Closeable {
                 .formatted(request.description(), DUMP_ATTEMPTS_MAX));
     }
 
-    /// The number of dumps that were repeated.
+    /// Returns the number of dumps that were retried because of concurrent changes.
     synchronized int interruptedDumps() {
         return interruptedDumps;
     }
 
-    /// Reads the one object that a request names; none if it is missing and the request accepts that.
+    /// Reads the single kernel object that a request names. Returns an empty list if the object is missing and the
+    /// request treats that error as success.
     public synchronized List<NetlinkReply> query(NetlinkMessage request) throws IOException {
         return exchange(List.of(request), -1, 0).replies();
     }
 
-    /// Reads a number from a netfilter subsystem.
+    /// Reads a single number, such as a counter, from a netfilter subsystem.
+    ///
+    /// @param description the description of the request in error messages
+    /// @param type the message type, including the subsystem
     public Optional<Integer> queryNumber(String description, int type) throws IOException {
         NetlinkMessage request = new NetlinkMessage(description, type, 0);
         request.fixed8(0).fixed8(0).fixed16(0);
@@ -166,8 +173,10 @@ public final class Netlink implements Closeable {
         }
     }
 
-    /// @param acknowledged index of the message that asks for an acknowledgement, or -1
-    /// @param moreFlags `NLM_F_…` of the other messages
+    /// Sends messages in one system call, reads all replies, and throws the first unexpected error.
+    ///
+    /// @param acknowledged the index of the message that requests an acknowledgement, or -1
+    /// @param moreFlags the additional `NLM_F_…` flags of the other messages
     private NetlinkResponse exchange(List<NetlinkMessage> messages, int acknowledged, int moreFlags)
             throws IOException {
         if (closed) {

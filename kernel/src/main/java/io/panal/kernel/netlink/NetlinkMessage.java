@@ -5,9 +5,9 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/// A netlink request: a fixed part, then attributes, which may be nested. Write them in this order.
+/// Builds a netlink request. The fixed header must be written first, and then the attributes, which may be nested.
 ///
-/// Numbers are in the machine's byte order, except in methods whose names contain `big`. Source: netlink(7),
+/// Numbers are in the host's byte order, except in methods whose names contain `big`. Source: netlink(7),
 /// `linux/netlink.h`.
 public final class NetlinkMessage {
     static final int HEADER_BYTES = 16;
@@ -21,8 +21,10 @@ public final class NetlinkMessage {
     private ByteBuffer buffer = ByteBuffer.allocate(256).order(ByteOrder.nativeOrder());
     private int[] ignoredErrors = {};
 
-    /// @param description describes the request in error messages
-    /// @param flags `NLM_F_…` without REQUEST and ACK, which [Netlink] adds
+    /// Begins a netlink request with an empty body.
+    ///
+    /// @param description the description of the request in error messages
+    /// @param flags the `NLM_F_…` flags without REQUEST and ACK, which are added when sending
     public NetlinkMessage(String description, int type, int flags) {
         this.description = description;
         this.type = type;
@@ -30,38 +32,44 @@ public final class NetlinkMessage {
         buffer.position(HEADER_BYTES);
     }
 
-    /// Writes the content of a nested attribute.
+    /// Writes the content of a nested netlink attribute.
     @FunctionalInterface
     public interface Part {
+        /// Appends the nested attribute's content to `message`.
         void writeTo(NetlinkMessage message);
     }
 
-    /// Treats these error numbers as success.
+    /// Makes this request treat the listed `errno` values as success, and returns the request.
     public NetlinkMessage ignoreErrors(int... errors) {
         ignoredErrors = errors.clone();
         return this;
     }
 
+    /// Appends one byte to the request's fixed header.
     public NetlinkMessage fixed8(int value) {
         ensureCapacity(1).put((byte) value);
         return this;
     }
 
+    /// Appends a 16-bit number in the host's byte order to the request's fixed header.
     public NetlinkMessage fixed16(int value) {
         ensureCapacity(2).putShort((short) value);
         return this;
     }
 
+    /// Appends a 32-bit number in the host's byte order to the request's fixed header.
     public NetlinkMessage fixed32(int value) {
         ensureCapacity(4).putInt(value);
         return this;
     }
 
+    /// Appends raw bytes to the request's fixed header.
     public NetlinkMessage fixedBytes(byte[] value) {
         ensureCapacity(value.length).put(value);
         return this;
     }
 
+    /// Appends an attribute with a binary value, padded to a multiple of four bytes.
     public NetlinkMessage bytes(int attribute, byte[] value) {
         ensureCapacity(4 + value.length + 3).putShort((short) (4 + value.length)).putShort((short) attribute);
         buffer.put(value);
@@ -69,15 +77,18 @@ public final class NetlinkMessage {
         return this;
     }
 
+    /// Appends an attribute with a NUL-terminated UTF-8 string.
     public NetlinkMessage text(int attribute, String value) {
         byte[] characters = value.getBytes(StandardCharsets.UTF_8);
         return bytes(attribute, Arrays.copyOf(characters, characters.length + 1));
     }
 
+    /// Appends an attribute with an 8-bit number.
     public NetlinkMessage number8(int attribute, int value) {
         return bytes(attribute, new byte[] {(byte) value});
     }
 
+    /// Appends an attribute with a 16-bit number in the host's byte order.
     public NetlinkMessage number16(int attribute, int value) {
         return bytes(
                 attribute,
@@ -87,15 +98,18 @@ public final class NetlinkMessage {
                         .array());
     }
 
+    /// Appends an attribute with a 32-bit number in the host's byte order.
     public NetlinkMessage number32(int attribute, int value) {
         ensureCapacity(8).putShort((short) 8).putShort((short) attribute).putInt(value);
         return this;
     }
 
+    /// Appends an attribute with a big-endian 16-bit number.
     public NetlinkMessage big16(int attribute, int value) {
         return bytes(attribute, new byte[] {(byte) (value >> 8), (byte) value});
     }
 
+    /// Appends an attribute with a big-endian 32-bit number.
     public NetlinkMessage big32(int attribute, int value) {
         ensureCapacity(8).putShort((short) 8).putShort((short) attribute);
         buffer.put((byte) (value >> 24))
@@ -105,6 +119,7 @@ public final class NetlinkMessage {
         return this;
     }
 
+    /// Appends a nested attribute whose content `part` writes.
     public NetlinkMessage nest(int attribute, Part part) {
         int start = ensureCapacity(4).position();
         buffer.putShort((short) 0).putShort((short) (attribute | NLA_F_NESTED));
@@ -125,7 +140,7 @@ public final class NetlinkMessage {
         return Arrays.stream(ignoredErrors).anyMatch(ignoredError -> ignoredError == error);
     }
 
-    /// Completes the header and appends the message to `target`.
+    /// Fills in the netlink header, and appends the serialized message to `target`.
     void copyTo(ByteBuffer target, int sequence, int moreFlags) {
         buffer.putInt(0, buffer.position())
                 .putShort(4, (short) type)

@@ -7,23 +7,25 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// One message of the kernel's answer to a request.
+/// One message of the kernel's response to a netlink request.
 ///
-/// @param type the message's type
-/// @param body the bytes after the netlink header, in the machine's byte order
+/// @param type the netlink message type
+/// @param body the bytes after the netlink header, in the host's byte order
 public record NetlinkReply(int type, ByteBuffer body) {
     private static final int TYPE_MASK = 0x3fff;
 
-    /// The attributes after the fixed part.
+    /// Returns the message's attributes, which follow a fixed header of `fixedBytes`.
     public Attributes attributes(int fixedBytes) {
         return Attributes.of(body.slice(fixedBytes, body.limit() - fixedBytes));
     }
 
-    /// Attributes by type; the last one of a type counts. Each is searched in place, because callers need few of
-    /// the about fifty attributes of a link.
+    /// Looks up netlink attributes by type; the last attribute of a type wins.
+    ///
+    /// Each lookup scans the raw bytes, because callers need only a few of the about fifty attributes of a link.
     public record Attributes(ByteBuffer all) {
         private static final int HEADER_BYTES = 4;
 
+        /// Wraps the remaining bytes of a buffer as a sequence of netlink attributes, without copying.
         public static Attributes of(ByteBuffer bytes) {
             return new Attributes(bytes.duplicate().order(ByteOrder.nativeOrder()));
         }
@@ -45,6 +47,7 @@ public record NetlinkReply(int type, ByteBuffer body) {
             return found;
         }
 
+        /// Returns a copy of an attribute's value; empty if the attribute is absent.
         public Optional<byte[]> bytes(int type) {
             return find(type).map(value -> {
                 byte[] copy = new byte[value.remaining()];
@@ -53,6 +56,7 @@ public record NetlinkReply(int type, ByteBuffer body) {
             });
         }
 
+        /// Returns an attribute's NUL-terminated UTF-8 string; empty if the attribute is absent.
         public Optional<String> text(int type) {
             return bytes(type).map(value -> {
                 int end = 0;
@@ -63,17 +67,19 @@ public record NetlinkReply(int type, ByteBuffer body) {
             });
         }
 
+        /// Returns an attribute's 32-bit number in the host's byte order; empty if the attribute is absent.
         public Optional<Integer> number32(int type) {
             return find(type).map(value -> value.getInt(0));
         }
 
+        /// Returns an attribute's big-endian 32-bit number; empty if the attribute is absent.
         public Optional<Integer> big32(int type) {
             return number32(type)
                     .map(value ->
                             ByteOrder.nativeOrder() == ByteOrder.LITTLE_ENDIAN ? Integer.reverseBytes(value) : value);
         }
 
-        /// The elements of a nested list, in order.
+        /// Returns the values inside a nested list attribute, in order; empty if the attribute is absent.
         public List<ByteBuffer> list(int type) {
             List<ByteBuffer> parts = new ArrayList<>();
             ByteBuffer rest = find(type)
@@ -91,6 +97,7 @@ public record NetlinkReply(int type, ByteBuffer body) {
             return parts;
         }
 
+        /// Returns the attributes inside a nested attribute; empty if the attribute is absent.
         public Optional<Attributes> children(int type) {
             return find(type).map(Attributes::of);
         }

@@ -7,16 +7,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The kernel's answer to some requests that were sent together.
+/// Collects the kernel's replies and errors for netlink requests that were sent together.
 ///
-/// It ignores messages with another port id or sequence number: after a failed receive, the socket's buffer may still
-/// hold answers to earlier requests. Source: netlink(7).
+/// Ignores messages with another port id or sequence number: after a failed receive, the socket's buffer may still
+/// hold responses to earlier requests. Source: netlink(7).
 final class NetlinkResponse {
     private static final int TYPE_ERROR = 2;
     private static final int TYPE_DONE = 3;
     private static final int FLAG_INTERRUPTED = 0x10;
     private static final int ERROR_TEXT = 1;
-    /// An error number, and the header of the refused request.
+    /// The size of an error message's fixed part: the error number, and the header of the rejected request.
     private static final int ERROR_BYTES = 4 + NetlinkMessage.HEADER_BYTES;
     private static final int DONE_BYTES = 4;
 
@@ -27,8 +27,10 @@ final class NetlinkResponse {
     private Optional<KernelException> failure = Optional.empty();
     private boolean isInterrupted;
 
-    /// @param firstSequence number of the first request; the others follow
-    /// @param port id of the socket that sent them
+    /// Creates an empty response for a group of requests.
+    ///
+    /// @param firstSequence the sequence number of the first request; the others are numbered consecutively
+    /// @param port the netlink port id of the sending socket
     NetlinkResponse(List<NetlinkMessage> requests, int firstSequence, int port) {
         this.requests = List.copyOf(requests);
         this.firstSequence = firstSequence;
@@ -39,19 +41,20 @@ final class NetlinkResponse {
         return List.copyOf(replies);
     }
 
-    /// Whether objects changed during the dump, so that it may be wrong.
+    /// Returns whether objects changed during the dump, so that the result may be inconsistent.
     boolean isInterrupted() {
         return isInterrupted;
     }
 
-    /// Throws the first failure that its request does not accept.
+    /// Throws the kernel's first error, if any, apart from errors that the request treats as success.
     void throwFailure() throws KernelException {
         if (failure.isPresent()) {
             throw failure.get();
         }
     }
 
-    /// Adds a datagram, which contains one or more messages in the machine's byte order.
+    /// Parses a received datagram, which contains one or more messages in the host's byte order, and adds the
+    /// messages to this response.
     void read(ByteBuffer datagram) {
         int offset = 0;
         while (offset + NetlinkMessage.HEADER_BYTES <= datagram.limit()) {
@@ -79,7 +82,10 @@ final class NetlinkResponse {
         }
     }
 
-    /// @param fixedBytes before the attributes, which may explain the error
+    /// Records the error of an `NLMSG_ERROR` or `NLMSG_DONE` message, unless the request ignores the error or an
+    /// earlier error exists.
+    ///
+    /// @param fixedBytes the number of bytes before the attributes, which may explain the error
     private void readError(ByteBuffer body, int fixedBytes, NetlinkMessage request) {
         int error = body.limit() < 4 ? 0 : -body.getInt(0);
         if (error <= 0 || request.ignoresError(error) || failure.isPresent()) {

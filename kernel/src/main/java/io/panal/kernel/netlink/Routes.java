@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Creates and removes addresses, routes and routing rules, and lists addresses and routes, by rtnetlink.
+/// Lists IP addresses and routes, and builds the rtnetlink requests that add and remove addresses, routes and
+/// routing rules.
 ///
 /// Source: rtnetlink(7), `linux/rtnetlink.h`, `linux/fib_rules.h`.
 public final class Routes {
@@ -47,7 +48,8 @@ public final class Routes {
     private static final int LOOPBACK_INDEX = 1;
 
     private static final int RULE_PRIORITY = 6;
-    /// Routing rules are evaluated in this order; the rule for the main table has 32766.
+    /// The priority of the routing rule for all marked packets. Lower numbers are evaluated first; the rule for
+    /// the main table has 32766.
     private static final int PRIORITY_ANY_MARK = 32765;
     private static final int PRIORITY_ONE_MARK = 32764;
     private static final int RULE_MARK = 10;
@@ -58,15 +60,17 @@ public final class Routes {
 
     private Routes() {}
 
-    /// An address of an interface.
+    /// An IP address that is assigned to an interface.
     ///
-    /// @param prefix 0 to 32, or 128
+    /// @param link the interface's index
+    /// @param prefix the prefix length: 0 to 32, or to 128 for IPv6
     public record LinkAddress(int link, InetAddress address, int prefix) {}
 
-    /// The destination of a route in the main table; the default route has prefix 0.
+    /// The destination network and the outgoing interface of a route in the main table. The default route has the
+    /// prefix length 0.
     public record Destination(int link, Optional<InetAddress> network, int prefix) {}
 
-    /// All addresses of the socket's namespace.
+    /// Returns the IPv4 and IPv6 addresses of all interfaces in the socket's namespace.
     public static List<LinkAddress> addresses(Netlink netlink) throws IOException {
         NetlinkMessage request = new NetlinkMessage("list addresses", GET_ADDRESS, 0);
         request.fixed8(0).fixed8(0).fixed8(0).fixed8(0).fixed32(0);
@@ -85,7 +89,7 @@ public final class Routes {
                 .toList();
     }
 
-    /// Adds an address to an interface, unless it has the address.
+    /// Builds the idempotent request that adds an address to an interface, without duplicate address detection.
     public static NetlinkMessage addAddress(int link, InetAddress address, int prefix) {
         NetlinkMessage message = new NetlinkMessage(
                 "add address " + address.getHostAddress(), NEW_ADDRESS, Links.CREATE | Links.REPLACE);
@@ -100,7 +104,7 @@ public final class Routes {
         return message.number32(IFA_FLAGS, NO_DUPLICATE_DETECTION);
     }
 
-    /// Removes an address from its interface, if it is there.
+    /// Builds the request that removes an address from an interface; a missing address is no error.
     public static NetlinkMessage removeAddress(LinkAddress address) {
         NetlinkMessage message =
                 new NetlinkMessage("remove address " + address.address().getHostAddress(), DELETE_ADDRESS, 0);
@@ -113,15 +117,15 @@ public final class Routes {
         message.bytes(IFA_LOCAL, address.getAddress()).bytes(IFA_ADDRESS, address.getAddress());
     }
 
-    /// A route with a gateway.
+    /// A route of the main table that reaches the destination through a gateway.
     public record GatewayRoute(Destination to, InetAddress gateway) {}
 
-    /// The destinations of the IPv4 routes in the main table.
+    /// Returns the destinations of all IPv4 routes in the main table.
     public static List<Destination> destinations(Netlink netlink) throws IOException {
         return mainTable(netlink).map(Routes::destination).toList();
     }
 
-    /// The IPv4 routes of the main table that have a gateway.
+    /// Returns the IPv4 routes of the main table that have a gateway.
     public static List<GatewayRoute> gatewayRoutes(Netlink netlink) throws IOException {
         return mainTable(netlink)
                 .flatMap(reply -> reply
@@ -147,8 +151,8 @@ public final class Routes {
                 reply.body().get(1));
     }
 
-    /// Adds the route to an interface's own subnet, with the properties that the kernel gives it when it adds the
-    /// address.
+    /// Builds the request that adds the route to an interface's own subnet, identical to the route that the kernel
+    /// creates for a new address.
     public static NetlinkMessage connectedRoute(int link, InetAddress source, InetAddress network, int prefix) {
         NetlinkMessage message = new NetlinkMessage(
                 "add route to " + network.getHostAddress() + "/" + prefix, NEW_ROUTE, Links.CREATE | Links.REPLACE);
@@ -160,7 +164,7 @@ public final class Routes {
                 .bytes(ROUTE_SOURCE, source.getAddress());
     }
 
-    /// Makes all addresses of a subnet local addresses of this namespace.
+    /// Builds the request that makes all addresses of a subnet local addresses of this namespace.
     public static NetlinkMessage localRoute(InetAddress network, int prefix) {
         NetlinkMessage message = new NetlinkMessage(
                 "add local route to " + network.getHostAddress() + "/" + prefix,
@@ -174,17 +178,18 @@ public final class Routes {
         return message.fixed32(0).bytes(ROUTE_DESTINATION, network.getAddress()).number32(ROUTE_LINK, LOOPBACK_INDEX);
     }
 
-    /// Sets the default route of the main table.
+    /// Builds the request that sets the default route of the main table.
     public static NetlinkMessage defaultRoute(InetAddress gateway, int link) {
         return defaultRoute(gateway, link, TABLE_MAIN);
     }
 
-    /// Sets the default route of a table. Another route must lead to the gateway.
+    /// Builds the request that sets the default route of a routing table. Another route must lead to the gateway.
     public static NetlinkMessage defaultRoute(InetAddress gateway, int link, int table) {
         return defaultRoute(gateway, link, table, 0);
     }
 
-    /// Sets the default route of a table to a gateway that is reachable on the link, whatever other routes say.
+    /// Builds the request that sets a table's default route with the flag `onlink`, so that the gateway counts as
+    /// directly reachable regardless of other routes.
     public static NetlinkMessage defaultRouteOnLink(InetAddress gateway, int link, int table) {
         return defaultRoute(gateway, link, table, ON_LINK);
     }
@@ -198,19 +203,20 @@ public final class Routes {
                 .number32(ROUTE_TABLE, table);
     }
 
-    /// Removes the IPv4 default route of a table, if it exists.
+    /// Builds the request that removes a table's IPv4 default route; a missing route is no error.
     public static NetlinkMessage removeDefaultRoute(int table) {
         NetlinkMessage message = new NetlinkMessage("remove default route", DELETE_ROUTE, 0);
         appendRouteHeader(message, AF_INET, table, 0);
         return message.number32(ROUTE_TABLE, table).ignoreErrors(KernelException.ESRCH);
     }
 
-    /// Adds a preferred source address to a route, for sockets without an own one.
+    /// Appends a preferred source address to a route request, for sockets that are not bound to an address.
     public static NetlinkMessage withSource(InetAddress source, NetlinkMessage route) {
         return route.bytes(ROUTE_SOURCE, source.getAddress());
     }
 
-    /// A table number above 255 does not fit into the fixed part; the attribute then counts.
+    /// Returns the table number for the header's one-byte field, or 0 for a number above 255, in which case the
+    /// kernel uses the table attribute.
     private static int headerTableNumber(int table) {
         return table >= 0 && table <= 255 ? table : 0;
     }
@@ -225,7 +231,8 @@ public final class Routes {
         message.fixed32(flags);
     }
 
-    /// Routes packets with any mark except 0 by a table, before the main table.
+    /// Builds the request that adds a routing rule, which routes packets with any non-zero fwmark by `table`,
+    /// before the main table.
     public static NetlinkMessage anyMarkRule(boolean ipv6, int table) {
         return rule("add routing rule for marked packets", ipv6, RULE_INVERT, table)
                 .number32(RULE_PRIORITY, PRIORITY_ANY_MARK)
@@ -234,7 +241,8 @@ public final class Routes {
                 .number32(RULE_TABLE, table);
     }
 
-    /// Routes packets with one mark by a table, before the main table.
+    /// Builds the request that adds a routing rule, which routes packets with the fwmark `mark` by `table`, before
+    /// the main table.
     public static NetlinkMessage markRule(boolean ipv6, int mark, int table) {
         return rule("add routing rule for a mark", ipv6, 0, table)
                 .number32(RULE_PRIORITY, PRIORITY_ONE_MARK)
@@ -243,7 +251,7 @@ public final class Routes {
                 .number32(RULE_TABLE, table);
     }
 
-    /// Removes the rule of [#markRule], if it exists.
+    /// Builds the request that removes the routing rule of [#markRule]; a missing rule is no error.
     public static NetlinkMessage removeMarkRule(boolean ipv6, int mark, int table) {
         NetlinkMessage message = new NetlinkMessage("remove routing rule for a mark", DELETE_RULE, 0);
         appendRuleHeader(message, ipv6, 0, table);
@@ -269,6 +277,9 @@ public final class Routes {
         return address instanceof Inet4Address ? AF_INET : AF_INET6;
     }
 
+    /// Converts 4 or 16 bytes to an IP address.
+    ///
+    /// @throws IllegalStateException for any other length
     public static InetAddress address(byte[] bytes) {
         try {
             return InetAddress.getByAddress(bytes);

@@ -35,14 +35,16 @@ public final class TcpSockets implements Closeable {
     private static final int ADDRESS_OFFSET = 8;
     private static final int COOKIE_OFFSET = 44;
     private static final int ADDRESS_BYTES = 16;
-    /// Size of `inet_diag_msg`, which precedes the attributes.
+    /// The size of `inet_diag_msg`, which precedes the attributes of a reply.
     private static final int FIXED_BYTES = 72;
-    /// The attribute with the socket's `tcp_info`, and the offsets of two of its fields, in milliseconds.
+    /// The type of the attribute that holds a socket's `tcp_info`.
     private static final int INET_DIAG_INFO = 2;
+    /// The offset in `tcp_info` of the milliseconds since data was last received.
     private static final int LAST_DATA_RECEIVED = 52;
+    /// The offset in `tcp_info` of the milliseconds since an acknowledgement was last received.
     private static final int LAST_ACK_RECEIVED = 56;
 
-    /// The states in which a socket may wait for its peer: established, SYN sent, FIN wait 1 and 2.
+    /// The TCP states in which a socket may wait for the peer: established, SYN sent, FIN wait 1 and FIN wait 2.
     private static final Set<Integer> STATES_AWAITING_PEER = Set.of(1, 2, 4, 5);
 
     private final Netlink netlink;
@@ -51,14 +53,16 @@ public final class TcpSockets implements Closeable {
         this.netlink = netlink;
     }
 
+    /// Opens a sock_diag netlink socket to inspect the TCP sockets of a network namespace.
     public static TcpSockets open(NetworkNamespace namespace) throws IOException {
         return new TcpSockets(Netlink.sockets(namespace));
     }
 
-    /// Aborts a connection that may wait for its peer: reads and writes on the socket then fail at once.
+    /// Aborts a TCP connection that may be waiting for the peer, so that reads and writes on the socket fail at
+    /// once.
     ///
     /// @param local the socket's local address and port
-    /// @return false if there is no such connection, or if it does not wait
+    /// @return false if the connection does not exist, or is in a state that does not wait
     /// @throws KernelException with [KernelException#EOPNOTSUPP] if the kernel was built without this function
     public boolean abort(InetSocketAddress local, InetSocketAddress peer) throws IOException {
         NetlinkMessage query =
@@ -75,7 +79,7 @@ public final class TcpSockets implements Closeable {
         return true;
     }
 
-    /// The TCP ports with listening sockets, except those that listen on loopback addresses.
+    /// Returns the ports of all listening TCP sockets, except sockets that are bound to a loopback address.
     public Set<Integer> listeningPorts() throws IOException {
         Set<Integer> ports = new HashSet<>();
         for (int family : new int[] {AF_INET, AF_INET6}) {
@@ -99,12 +103,12 @@ public final class TcpSockets implements Closeable {
         return ports;
     }
 
-    /// Whether a connection to an IPv4 address and port is established, or is being opened.
+    /// Returns whether a TCP connection to an IPv4 address and port is established or is being opened.
     public boolean isConnectedTo(InetSocketAddress peer) throws IOException {
         return connectionsTo(List.of(peer)) > 0;
     }
 
-    /// Counts such connections to several peers.
+    /// Counts the TCP connections to any of the IPv4 peers that are established or are being opened.
     public int connectionsTo(List<InetSocketAddress> peers) throws IOException {
         int count = 0;
         for (var port : peers.stream()
@@ -133,8 +137,8 @@ public final class TcpSockets implements Closeable {
                 .count();
     }
 
-    /// The addresses from which connections to these local ports are established. An IPv4 client of an IPv6 socket
-    /// has its IPv4 address.
+    /// Returns the addresses of the clients with an established connection to any of the local ports. An IPv4
+    /// client of an IPv6 socket appears with the IPv4 address.
     public Set<InetAddress> clientsOf(Set<Integer> ports) throws IOException {
         Set<InetAddress> clients = new HashSet<>();
         for (int family : List.of(AF_INET, AF_INET6)) {
@@ -156,11 +160,11 @@ public final class TcpSockets implements Closeable {
         return clients;
     }
 
-    /// The time since the peer's kernel last sent data or an acknowledgement.
+    /// Returns the time since the last data or acknowledgement arrived from the peer's kernel.
     ///
-    /// It asks for one socket, because a list takes a millisecond on a host with much memory, even if it is short.
+    /// Queries a single socket, because even a short dump takes a millisecond on a host with much memory.
     ///
-    /// @return empty if there is no such established connection
+    /// @return empty if no such connection is established
     public Optional<Duration> sinceLastSegment(InetSocketAddress local, InetSocketAddress peer) throws IOException {
         NetlinkMessage query =
                 request("read TCP socket", SOCK_DIAG_BY_FAMILY, local, peer, ANY_COOKIE).ignoreErrors(KernelException.ENOENT);

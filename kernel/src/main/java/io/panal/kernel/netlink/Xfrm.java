@@ -9,13 +9,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 
-/// The kernel's IPsec associations and policies: ESP (RFC 4303) in tunnel mode between two hosts, with AES-256-GCM
-/// (RFC 4106), a replay window and 64-bit sequence numbers.
+/// Configures the kernel's IPsec associations and policies: ESP (RFC 4303) in tunnel mode between two hosts, with
+/// AES-256-GCM (RFC 4106), a replay window and 64-bit sequence numbers.
 ///
-/// All of them have an interface id, and apply only to the IPsec interface of [Links#ipsec] with that id. Source:
-/// `linux/xfrm.h`, `net/xfrm/xfrm_user.c`.
+/// Each association and policy has an interface id, and applies only to the IPsec interface ([Links#ipsec]) with
+/// that id. Source: `linux/xfrm.h`, `net/xfrm/xfrm_user.c`.
 public final class Xfrm {
-    /// The length of a key: 32 bytes for AES and 4 bytes of salt.
+    /// The length of an IPsec key: 32 bytes for AES and 4 bytes of salt.
     public static final int KEY_BYTES = 36;
 
     private static final int NEW_STATE = 0x10;
@@ -53,9 +53,9 @@ public final class Xfrm {
     /// @param spi the security parameter index that the receiver has chosen, at least 256 as an unsigned number
     public record Association(Inet4Address from, Inet4Address to, int spi) {}
 
-    /// Adds an association, whose key must not have encrypted any packet before.
+    /// Builds the request that adds an IPsec association.
     ///
-    /// @param key has [#KEY_BYTES]
+    /// @param key a key of [#KEY_BYTES] bytes that has never encrypted a packet
     public static NetlinkMessage add(Association association, int interfaceId, byte[] key) {
         NetlinkMessage message = new NetlinkMessage(
                 "add IPsec association with " + association.to().getHostAddress(),
@@ -76,11 +76,12 @@ public final class Xfrm {
         return message.bytes(AEAD, cipher).bytes(REPLAY_WINDOW, window).number32(INTERFACE_ID, interfaceId);
     }
 
-    /// Removes an association, if it exists.
+    /// Builds the request that removes an IPsec association; a missing association is no error.
     public static NetlinkMessage remove(Association association) {
         return associationRequest("remove IPsec association", DELETE_STATE, association);
     }
 
+    /// Builds a request that identifies an association by destination and SPI, and ignores a missing association.
     private static NetlinkMessage associationRequest(String what, int type, Association association) {
         NetlinkMessage message = new NetlinkMessage(what, type, 0);
         appendAddress(message, association.to().getAddress());
@@ -88,22 +89,24 @@ public final class Xfrm {
         return message.fixed16(Routes.AF_INET).fixed8(ESP).fixed8(0).ignoreErrors(KernelException.ESRCH);
     }
 
-    /// Whether an association has encrypted or decrypted a packet.
+    /// Returns whether an IPsec association has encrypted or decrypted at least one packet.
     public static boolean isUsed(Netlink xfrm, Association association) throws IOException {
         return xfrm.query(associationRequest("read IPsec association", GET_STATE, association)).stream()
                 .anyMatch(reply -> reply.body().getLong(PACKETS_OFFSET) > 0);
     }
 
-    /// Encrypts with this association the packets that leave by the IPsec interface for one address.
+    /// Builds the request for a policy that encrypts packets to one address with an association, when the packets
+    /// leave through the IPsec interface.
     ///
-    /// @param inner destination address of the unencrypted packets
+    /// @param inner the destination address of the unencrypted packets
     public static NetlinkMessage outboundPolicy(Inet4Address inner, Association association, int interfaceId) {
         NetlinkMessage message = new NetlinkMessage("set outbound IPsec policy", UPDATE_POLICY, 0);
         appendSelector(message, inner.getAddress(), 32);
         return appendPolicy(message, POLICY_OUT, template(association.from().getAddress(), association.to().getAddress(), association.spi()), interfaceId);
     }
 
-    /// Accepts packets on the IPsec interface that any association with its id has decrypted.
+    /// Builds the request for a policy that accepts the packets that any association with the interface id has
+    /// decrypted.
     public static NetlinkMessage inboundPolicy(int interfaceId) {
         NetlinkMessage message = new NetlinkMessage("set inbound IPsec policy", UPDATE_POLICY, 0);
         appendSelector(message, ANY_ADDRESS, 0);
@@ -118,6 +121,7 @@ public final class Xfrm {
         return message.bytes(TEMPLATE, template).number32(INTERFACE_ID, interfaceId);
     }
 
+    /// Encodes a policy's `xfrm_user_tmpl` for an ESP tunnel between two addresses.
     private static byte[] template(byte[] from, byte[] to, int spi) {
         byte[] template = new byte[64];
         nativeOrder(template)
@@ -134,7 +138,7 @@ public final class Xfrm {
         return template;
     }
 
-    /// The associations with an interface id, whichever program created them.
+    /// Returns the IPsec associations with an interface id, regardless of the creating program.
     public static List<Association> associations(Netlink xfrm, int interfaceId) throws IOException {
         return xfrm.dump(new NetlinkMessage("list IPsec associations", GET_STATE, 0)).stream()
                 .filter(reply -> hasInterfaceId(reply, STATE_BYTES, interfaceId))
@@ -145,7 +149,7 @@ public final class Xfrm {
                 .toList();
     }
 
-    /// The number of policies with an interface id.
+    /// Returns the number of IPsec policies with an interface id.
     public static int countPolicies(Netlink xfrm, int interfaceId) throws IOException {
         return (int) xfrm.dump(new NetlinkMessage("list IPsec policies", GET_POLICY, 0)).stream()
                 .filter(reply -> hasInterfaceId(reply, POLICY_BYTES, interfaceId))
@@ -209,7 +213,8 @@ public final class Xfrm {
         }
     }
 
-    /// Sets no limit of bytes, packets or time; the program that adds an association also removes it.
+    /// Appends a lifetime without limits on bytes, packets or time. The program that adds an association is
+    /// responsible for the removal.
     private static void appendUnlimitedLifetime(NetlinkMessage message) {
         for (int word = 0; word < 8; word++) {
             message.fixed32(-1);

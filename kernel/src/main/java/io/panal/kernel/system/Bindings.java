@@ -11,7 +11,7 @@ import java.lang.invoke.MethodHandle;
 import java.lang.invoke.VarHandle;
 import java.util.Optional;
 
-/// Binds libc functions so that `errno` can be read after a call.
+/// Binds and calls libc functions through Java's foreign function API, and captures `errno` after each call.
 public final class Bindings {
     private static final Linker LINKER = Linker.nativeLinker();
     private static final SymbolLookup LIBC = LINKER.defaultLookup();
@@ -20,20 +20,22 @@ public final class Bindings {
 
     private Bindings() {}
 
-    /// Returns why this host's C library is too old; empty if it has `mknodat`, the newest function that Panal binds.
+    /// Returns an error message if this host's C library is too old; empty if the library has `mknodat`, the
+    /// newest function that Panal binds.
     public static Optional<String> findRefusal() {
         return LIBC.find("mknodat").isPresent()
                 ? Optional.empty()
                 : Optional.of("the C library is too old: Panal needs glibc 2.33 or later");
     }
 
-    /// Binds a function. The first argument of each call is a segment of [#state].
+    /// Returns a handle for a libc function. The first argument of each call must be a segment from [#state],
+    /// which receives `errno`.
     public static MethodHandle bind(String name, FunctionDescriptor descriptor) {
         return LINKER.downcallHandle(LIBC.findOrThrow(name), descriptor, Linker.Option.captureCallState("errno"));
     }
 
-    /// Binds a C function whose arguments from `firstVariadic` on are variadic, which some processors pass
-    /// differently.
+    /// Binds a C function whose arguments from the index `firstVariadic` on are variadic, which some CPU
+    /// architectures pass differently.
     static MethodHandle bindVariadic(String name, FunctionDescriptor descriptor, int firstVariadic) {
         return LINKER.downcallHandle(
                 LIBC.findOrThrow(name),
@@ -42,25 +44,27 @@ public final class Bindings {
                 Linker.Option.firstVariadicArg(firstVariadic));
     }
 
-    /// One call of a bound function.
+    /// Performs one invocation of a bound libc function.
     @FunctionalInterface
     public interface Call {
-        /// @param arena the memory for the arguments; it closes after the call
-        /// @param state the function's first argument
+        /// Invokes the libc function, and returns the result, which is negative on failure.
+        ///
+        /// @param arena the memory for the arguments, which is freed after the call
+        /// @param state the handle's first argument, which receives `errno`
         long run(Arena arena, MemorySegment state) throws Throwable;
     }
 
-    /// Makes a call and returns its result.
+    /// Invokes a libc function, and returns the non-negative result.
     ///
-    /// @param description describes the call in the exception's message
-    /// @throws KernelException if the result is negative
+    /// @param description the description of the call in the exception's message
+    /// @throws KernelException with the `errno` if the result is negative
     public static int call(String description, Call call) throws KernelException {
         return requireSuccess(description, attempt(call));
     }
 
-    /// Makes a call of which the caller expects some errors.
+    /// Invokes a libc function without throwing on failure, for callers that expect certain errors.
     ///
-    /// @return the result, or the negated error number
+    /// @return the result, or the negated `errno`
     static int attempt(Call call) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment state = state(arena);
@@ -71,7 +75,9 @@ public final class Bindings {
         }
     }
 
-    /// @param result the result of [#attempt]
+    /// Returns the result of [#attempt], or throws if the result is a negated `errno`.
+    ///
+    /// @param description the description of the call in the exception's message
     static int requireSuccess(String description, int result) throws KernelException {
         if (result < 0) {
             throw new KernelException(description, -result);
@@ -79,19 +85,20 @@ public final class Bindings {
         return result;
     }
 
-    /// Allocates the memory in which a call leaves its error number.
+    /// Allocates the memory in which a bound function's call stores `errno`.
     public static MemorySegment state(Arena arena) {
         return arena.allocate(CALL_STATE_LAYOUT);
     }
 
+    /// Returns the `errno` that a call has stored in a segment from [#state].
     public static int errno(MemorySegment state) {
         return (int) ERRNO.get(state, 0L);
     }
 
-    /// Returns the result of a call.
+    /// Returns the result of a libc call if the call has succeeded.
     ///
-    /// @param description describes the call in the exception's message
-    /// @throws KernelException if the result is negative
+    /// @param description the description of the call in the exception's message
+    /// @throws KernelException with the `errno` in `state` if the result is negative
     public static int requireSuccess(String description, int result, MemorySegment state) throws KernelException {
         if (result < 0) {
             throw new KernelException(description, errno(state));

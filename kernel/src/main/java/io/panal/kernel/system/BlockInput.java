@@ -3,7 +3,7 @@ package io.panal.kernel.system;
 import java.io.IOException;
 import java.io.InputStream;
 
-/// A stream that reads blocks, and a single byte as a block of one.
+/// An input stream whose subclasses implement only the array read; a single byte is read as an array of length 1.
 public abstract class BlockInput extends InputStream {
     protected BlockInput() {}
 

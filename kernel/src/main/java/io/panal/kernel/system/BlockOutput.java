@@ -3,7 +3,8 @@ package io.panal.kernel.system;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/// A stream that writes blocks, and a single byte as a block of one.
+/// An output stream whose subclasses implement only the array write; a single byte is written as an array of
+/// length 1.
 public abstract class BlockOutput extends OutputStream {
     protected BlockOutput() {}
 

@@ -6,10 +6,12 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.FutureTask;
 
-/// Runs a system call that may never return on a platform thread, so that its callers can stop waiting for it.
+/// Runs a system call that may hang forever on a separate platform thread, so that callers can stop waiting after
+/// a timeout.
 public final class BlockingCall {
-    /// Makes the call.
+    /// An operation whose system calls may block indefinitely.
     public interface BlockingOperation {
+        /// Performs the blocking system calls on the dedicated thread.
         void run() throws IOException;
     }
 
@@ -33,12 +35,13 @@ public final class BlockingCall {
         return age.elapsed();
     }
 
-    /// Waits for the call, and returns whether it has ended.
+    /// Waits at most `timeout` for the call, and returns whether the call has ended.
     boolean await(Duration timeout) throws InterruptedException {
         return thread.join(timeout);
     }
 
-    /// Waits as [#await] does, but keeps an interrupt for later.
+    /// Waits at most `timeout` for the call, and returns whether the call has ended. An interrupt does not end the
+    /// wait, and is restored afterwards.
     boolean awaitUninterruptibly(Duration timeout) {
         Deadline deadline = Deadline.after(timeout);
         try {
@@ -50,7 +53,7 @@ public final class BlockingCall {
         }
     }
 
-    /// Throws what the call has thrown, if it has failed by now.
+    /// Rethrows the call's exception if the call has already failed, and otherwise does nothing.
     void rethrowFailure() throws IOException {
         if (task.state() == FutureTask.State.FAILED) {
             boolean _ = SingleUseThread.resultOf(task);

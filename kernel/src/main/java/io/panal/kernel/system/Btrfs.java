@@ -4,7 +4,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
-/// The calls for subvolumes and for the `C` attribute of btrfs. Source: `linux/btrfs.h` and `linux/fs.h`.
+/// Wraps the btrfs ioctls for subvolumes, snapshots and the attribute `C` (no copy-on-write). Source:
+/// `linux/btrfs.h` and `linux/fs.h`.
 public final class Btrfs {
     private static final long SUBVOLUME_CREATE = 0x5000940EL;
     private static final long SUBVOLUME_DESTROY = 0x5000940FL;
@@ -19,6 +20,7 @@ public final class Btrfs {
 
     private Btrfs() {}
 
+    /// Returns whether a file is the root directory of a btrfs subvolume.
     public static boolean isSubvolume(FileHandle file) throws IOException {
         if (!file.facts().isDirectory() || file.inode().number() != SUBVOLUME_ROOT_INODE) {
             return false;
@@ -28,13 +30,15 @@ public final class Btrfs {
         }
     }
 
+    /// Creates an empty btrfs subvolume called `name` in a directory.
     public static void createSubvolume(OpenFile directory, byte[] name) throws KernelException {
         directory.ioctl("create a subvolume", SUBVOLUME_CREATE, newIoctlArgument().put(8, name));
     }
 
-    /// Deletes a file if it is a subvolume, at once and even if it is read-only.
+    /// Deletes a btrfs subvolume with all content in one step, even a read-only subvolume.
     ///
-    /// @return false also if the subvolume contains another, or the caller is not root
+    /// @return false if the file is not a subvolume, the subvolume contains another subvolume, or the caller is
+    ///     not root
     static boolean deleteIfSubvolume(FileHandle directory, byte[] name, FileHandle file) throws IOException {
         if (!isSubvolume(file)) {
             return false;
@@ -50,7 +54,7 @@ public final class Btrfs {
         }
     }
 
-    /// Takes a read-only snapshot.
+    /// Creates a read-only snapshot of a subvolume, called `name`, in `directory`.
     public static void snapshot(OpenFile subvolume, OpenFile directory, byte[] name) throws KernelException {
         ByteBuffer argument = newIoctlArgument()
                 .putLong(0, subvolume.descriptor())
@@ -59,12 +63,14 @@ public final class Btrfs {
         directory.ioctl("take a snapshot", SNAPSHOT_CREATE_V2, argument);
     }
 
-    /// Whether the file has the `C` attribute: btrfs overwrites its blocks in place.
+    /// Returns whether a file has the attribute `C` (no copy-on-write), with which btrfs overwrites blocks in
+    /// place.
     public static boolean isInPlace(OpenFile file) throws KernelException {
         return (readInodeFlags(file).getInt(0) & NO_COPY_ON_WRITE) != 0;
     }
 
-    /// Sets or clears the `C` attribute of a directory or of an empty file; other files keep what they have.
+    /// Sets or clears the attribute `C` (no copy-on-write) of a directory or an empty file. Has no effect on other
+    /// files.
     public static void setInPlace(OpenFile file, boolean isInPlace) throws KernelException {
         ByteBuffer flags = readInodeFlags(file);
         flags.putInt(0, (flags.getInt(0) & ~NO_COPY_ON_WRITE) | (isInPlace ? NO_COPY_ON_WRITE : 0));

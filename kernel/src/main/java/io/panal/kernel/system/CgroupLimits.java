@@ -7,9 +7,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// The processors and memory that this process may use: the limits of its cgroup, or the host's resources.
+/// Determines the CPU and memory that this process may use: the cgroup's limits, or else the host's resources.
 ///
-/// Read from the kernel's files, because the JDK's management beans load two hundred classes for the same answer.
+/// Reads the kernel's files directly, because the JDK's management beans load two hundred classes for the same
+/// result.
 public final class CgroupLimits {
     private static final Path MEMORY_V1 = Path.of("/sys/fs/cgroup/memory/memory.limit_in_bytes");
     private static final Path MEMORY_V2 = Path.of("/sys/fs/cgroup/memory.max");
@@ -20,7 +21,7 @@ public final class CgroupLimits {
 
     private CgroupLimits() {}
 
-    /// The processor time that this process may use, in billionths of a core.
+    /// Returns the CPU capacity that this process may use, in billionths of a core.
     public static long nanoCpus() throws IOException {
         long all = Runtime.getRuntime().availableProcessors() * NANO_CPUS_PER_CORE;
         OptionalLong quota = readNumber(QUOTA_V1);
@@ -36,7 +37,7 @@ public final class CgroupLimits {
         return all;
     }
 
-    /// The memory that this process may use, in bytes.
+    /// Returns the memory that this process may use: the smaller of the cgroup's limit and the host's total.
     public static long memoryBytes() throws IOException {
         long total = Long.MAX_VALUE;
         for (String line : Files.readAllLines(Path.of("/proc/meminfo"))) {

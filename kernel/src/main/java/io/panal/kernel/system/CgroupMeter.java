@@ -5,9 +5,9 @@ import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 
-/// Reads the processor time and memory that control groups use, in both versions. For one thread.
+/// Reads the CPU time and memory usage of cgroups, in cgroup v1 and v2. Not thread-safe.
 ///
-/// It reads all files into one buffer, so that measuring hundreds of groups leaves little garbage.
+/// Reads all files into one reused buffer, so that measuring hundreds of cgroups creates little garbage.
 public final class CgroupMeter {
     static final long NANOS_PER_TICK = 10_000_000;
 
@@ -17,8 +17,10 @@ public final class CgroupMeter {
     private final byte[] buffer = new byte[8192];
     private int bufferedBytes;
 
-    /// @param cpuNanos the processor time on all cores, since the group was made
-    /// @param memoryBytes the memory without cached files that the kernel drops first, as `docker stats` counts
+    /// One measurement of a cgroup's resource usage.
+    ///
+    /// @param cpuNanos the CPU time on all cores since the cgroup was created
+    /// @param memoryBytes the memory without the inactive page cache, as `docker stats` counts
     public record Reading(long cpuNanos, long memoryBytes) {}
 
     public CgroupMeter() {
@@ -31,10 +33,10 @@ public final class CgroupMeter {
         this.isCgroupV2 = new File(cgroupRoot, "cgroup.controllers").exists();
     }
 
-    /// What the processes of a group, and of all groups in it, use.
+    /// Measures the CPU time and memory of a cgroup, including all descendant cgroups.
     ///
-    /// @param cgroup absolute path below the root
-    /// @throws IOException if the group does not exist
+    /// @param cgroup the absolute path below the cgroup root
+    /// @throws IOException if the cgroup does not exist
     public Reading measure(String cgroup) throws IOException {
         if (isCgroupV2) {
             return new Reading(
@@ -52,17 +54,18 @@ public final class CgroupMeter {
                                 - readNumber(cgroupRoot + "/memory" + cgroup + "/memory.stat", "total_inactive_file ")));
     }
 
-    /// Only the processor time of [#measure].
+    /// Returns the total CPU time of a cgroup, including all descendant cgroups.
     public long cpuNanos(String cgroup) throws IOException {
         return isCgroupV2
                 ? 1000 * readNumber(cgroupRoot + cgroup + "/cpu.stat", "usage_usec ")
                 : readNumber(cgroupRoot + "/cpuacct" + cgroup + "/cpuacct.usage", "");
     }
 
-    /// What this host uses. If it is a container itself, `/proc` describes the host around it, and its root
-    /// group counts.
+    /// Measures the CPU time and memory of this host. If the host is itself a container, measures the root cgroup,
+    /// because `/proc` then describes the outer host.
     public Reading measureHost() throws IOException {
-        // Only the kernel's own root lacks the first file, and only it has the second.
+        // Only the kernel's real root cgroup lacks `memory.current` (v2), and only that root has `release_agent`
+        // (v1).
         boolean isContainer = isCgroupV2
                 ? new File(cgroupRoot, "memory.current").exists()
                 : new File(cgroupRoot, "memory/memory.stat").exists() && !new File(cgroupRoot, "memory/release_agent").exists();
@@ -79,12 +82,14 @@ public final class CgroupMeter {
         return new Reading(ticks * NANOS_PER_TICK, kibibytes << 10);
     }
 
+    /// Reads a file into the buffer, and returns the first number on the line that begins with `name`; zero if
+    /// there is no such line.
     long readNumber(String file, String name) throws IOException {
         readIntoBuffer(file);
         return numberAfter(name, 0);
     }
 
-    /// The number at the end of a file's first line.
+    /// Reads a file, and returns the number at the end of the first line.
     long lastOfFirstLine(String file) throws IOException {
         readIntoBuffer(file);
         long number = 0;
@@ -100,7 +105,10 @@ public final class CgroupMeter {
         }
     }
 
-    /// A number of the line that begins with the name; zero if there is no such line.
+    /// Returns a number from the most recently read file, on the line that begins with `name`; zero if there is no
+    /// such line.
+    ///
+    /// @param column the zero-based index of the number after the name
     long numberAfter(String name, int column) {
         int at = 0;
         while (at < bufferedBytes && !beginsLine(name, at)) {

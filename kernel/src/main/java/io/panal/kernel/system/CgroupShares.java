@@ -5,12 +5,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// Reads and limits the memory and the processes of control groups, in both versions. For one thread.
+/// Reads and limits the memory and the process count of cgroups, in cgroup v1 and v2. Not thread-safe.
 ///
-/// A group is an absolute path below the root; the empty one is this host, which may be a container itself.
-/// Sources: the kernel's `cgroup-v2.rst`, `cgroup-v1/memory.rst` and `cgroup-v1/pids.rst`.
+/// A cgroup is named by the absolute path below the cgroup root; the empty path means this host, which may itself
+/// be a container. Sources: the kernel's `cgroup-v2.rst`, `cgroup-v1/memory.rst` and `cgroup-v1/pids.rst`.
 public final class CgroupShares {
-    /// No limit. Version 1 shows it as a number near the largest one.
+    /// The value that stands for a missing limit. Cgroup v1 reports a missing limit as a number near
+    /// `Long.MAX_VALUE`.
     public static final long UNLIMITED = 1L << 62;
 
     private final String cgroupRoot;
@@ -18,8 +19,9 @@ public final class CgroupShares {
     private final boolean isCgroupV2;
     private final CgroupMeter fileReader;
 
-    /// Bytes, or processes with their threads.
+    /// The usage and the limit of one resource: either bytes of memory, or processes including threads.
     public record Use(long used, long limit) {
+        /// Returns the amount that is still available below the limit.
         public long remaining() {
             return limit - used;
         }
@@ -29,6 +31,8 @@ public final class CgroupShares {
         this("/sys/fs/cgroup", "/proc");
     }
 
+    /// Creates an instance for specific mount points in place of `/sys/fs/cgroup` and `/proc`, and detects the
+    /// cgroup version.
     public CgroupShares(String cgroupRoot, String procRoot) {
         this.cgroupRoot = cgroupRoot;
         this.procRoot = procRoot;
@@ -36,7 +40,7 @@ public final class CgroupShares {
         fileReader = new CgroupMeter(cgroupRoot, procRoot);
     }
 
-    /// Creates a group with a controller, `memory` or `pids`.
+    /// Creates a cgroup, if missing, and enables the controller `memory` or `pids` for the cgroup.
     ///
     /// @return false if the kernel lacks that controller
     public boolean prepare(String cgroup, String controller) throws IOException {
@@ -59,7 +63,8 @@ public final class CgroupShares {
         return true;
     }
 
-    /// Counts only the memory that the kernel cannot take back, so no cached files.
+    /// Returns a cgroup's memory usage and limit in bytes. Counts only anonymous and shared memory, because the
+    /// kernel can reclaim the page cache.
     public Use memory(String cgroup) throws IOException {
         long anonymous = fileReader.readNumber(controlFilePath(cgroup, "memory.stat"), isCgroupV2 ? "anon " : "total_rss ");
         return new Use(
@@ -67,17 +72,21 @@ public final class CgroupShares {
                 readLimit(controlFilePath(cgroup, memoryLimitFileName())));
     }
 
+    /// Returns a cgroup's number of processes and threads, with the limit `pids.max`.
     public Use processes(String cgroup) throws IOException {
         return new Use(fileReader.readNumber(controlFilePath(cgroup, "pids.current"), ""), readLimit(controlFilePath(cgroup, "pids.max")));
     }
 
+    /// Returns the host's used and total memory in bytes, or the root cgroup's figures if that cgroup has a lower
+    /// limit, as in a container.
     public Use memoryOfHost() throws IOException {
         long total = fileReader.readNumber(procRoot + "/meminfo", "MemTotal:") << 10;
         var whole = new Use(total - (fileReader.numberAfter("MemAvailable:", 0) << 10), total);
         return readLimit(controlFilePath("", memoryLimitFileName())) < total ? memory("") : whole;
     }
 
-    /// The limit that is nearest: of the kernel's ids and threads, or of the root group.
+    /// Returns the host's number of processes and threads with the tightest limit: `pid_max`, `threads-max`, or
+    /// the root cgroup's `pids.max`.
     public Use processesOfHost() throws IOException {
         String load = Files.readString(Path.of(procRoot, "loadavg"));
         var whole = new Use(
@@ -87,22 +96,26 @@ public final class CgroupShares {
         return ofGroup.remaining() < whole.remaining() ? ofGroup : whole;
     }
 
-    /// How many of its processes the kernel has killed because memory ran out, its own or that around it.
+    /// Returns how many of a cgroup's processes the OOM killer has killed, whether the cgroup's own memory or the
+    /// surrounding memory ran out.
     public long oomKills(String cgroup) throws IOException {
         return fileReader.readNumber(controlFilePath(cgroup, isCgroupV2 ? "memory.events" : "memory.oom_control"), "oom_kill ");
     }
 
-    /// The number of such kills in the whole kernel: while it stays the same, no group needs a look.
+    /// Returns the number of OOM kills in the whole kernel. While the number is unchanged, no cgroup needs to be
+    /// checked.
     public long oomKillsOnHost() throws IOException {
         return fileReader.readNumber(procRoot + "/vmstat", "oom_kill ");
     }
 
+    /// Sets a cgroup's memory limit; [#UNLIMITED] removes the limit.
     public void limitMemory(String cgroup, long bytes) throws IOException {
         Files.writeString(
                 Path.of(controlFilePath(cgroup, memoryLimitFileName())),
                 bytes < UNLIMITED ? Long.toString(bytes) : isCgroupV2 ? "max" : "-1");
     }
 
+    /// Sets the maximum number of processes and threads in a cgroup (`pids.max`).
     public void limitProcesses(String cgroup, long count) throws IOException {
         Files.writeString(Path.of(controlFilePath(cgroup, "pids.max")), Long.toString(count));
     }

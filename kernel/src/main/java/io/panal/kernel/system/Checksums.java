@@ -2,11 +2,13 @@ package io.panal.kernel.system;
 
 import java.nio.ByteBuffer;
 
-/// The internet checksum of RFC 1071.
+/// Computes the internet checksum of RFC 1071.
 final class Checksums {
     private Checksums() {}
 
-    /// @param words an even number of bytes, with zeros in the place of the checksum
+    /// Returns the internet checksum of a packet: the complement of the one's complement sum of all 16-bit words.
+    ///
+    /// @param words an even number of bytes, with zeros in the checksum field
     static short of(byte[] words) {
         ByteBuffer rest = ByteBuffer.wrap(words);
         int total = 0;

@@ -5,11 +5,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// The command lines of this host's processes.
+/// Reads the command lines of this host's processes from `/proc`.
 public final class CommandLines {
     private CommandLines() {}
 
-    /// The words, each followed by a zero character; empty if the process has ended.
+    /// Returns a process's command line, with a NUL character after each argument; an empty string if the process
+    /// has exited.
     public static String of(ProcessHandle process) {
         try {
             return new String(

@@ -3,14 +3,15 @@ package io.panal.kernel.system;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/// Threads for commands that do several things at once.
+/// Provides the threads for short-lived CLI commands that do several things concurrently.
 public final class CommandThreads {
     private CommandThreads() {}
 
-    /// An executor with one thread for each task. The threads do not keep the program from ending.
+    /// Returns an executor that starts a platform daemon thread for each task, so that no task delays the
+    /// program's exit.
     ///
-    /// They are not virtual: a virtual thread that reads a socket starts a poller thread that blocks in the kernel.
-    /// At its exit Java waits 300 ms for such a thread, longer than the rest of a short command takes.
+    /// Virtual threads are avoided: a virtual thread that reads a socket starts a poller thread that blocks in the
+    /// kernel. At exit Java waits 300 ms for such a thread, longer than the rest of a short command takes.
     public static ExecutorService perTask() {
         return Executors.newThreadPerTaskExecutor(Thread.ofPlatform().daemon().factory());
     }

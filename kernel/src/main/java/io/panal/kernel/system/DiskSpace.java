@@ -10,14 +10,16 @@ import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.nio.file.Path;
 
-/// The space and the inodes of a file system; Java knows only the space. Source: statvfs(3), on 64 bits.
+/// The total and free space and inodes of a file system; Java's own API reports only the space. Source:
+/// statvfs(3), on 64-bit systems.
 ///
-/// @param freeBytes the free space for users other than root, as `df` shows it
-/// @param inodes 0 if the file system has no fixed number
+/// @param freeBytes the free space for users other than root, as `df` reports
+/// @param inodes the total number of inodes; 0 if the file system has no fixed number
 public record DiskSpace(long bytes, long freeBytes, long inodes, long freeInodes, boolean isReadOnly) {
     private static final MethodHandle STATVFS =
             Bindings.bind("statvfs", FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS));
 
+    /// Measures the file system that contains `path`, with statvfs(3).
     public static DiskSpace of(Path path) throws KernelException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment result = arena.allocate(JAVA_LONG, 16);

@@ -10,14 +10,15 @@ import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 
-/// An epoll(7) instance: one thread waits for events of many file descriptors.
+/// Wraps an epoll(7) instance, with which one thread waits for events of many file descriptors.
 ///
-/// Only one thread may call [#await], and [#close] must follow its end. All threads may call the other methods.
+/// Only one thread may call [#await], and [#close] must not be called before that call has returned. Any thread
+/// may call the other methods.
 public final class Epoll implements AutoCloseable {
-    /// Input, end of input, or an error; a read tells them apart.
+    /// The event `EPOLLIN`: input, end of input, or an error, which only a read can distinguish.
     public static final int READABLE = 0x1;
 
-    /// The descriptor accepts output.
+    /// The event `EPOLLOUT`: the descriptor accepts output without blocking.
     public static final int WRITABLE = 0x4;
 
     private static final int ONE_SHOT = 1 << 30;
@@ -27,7 +28,8 @@ public final class Epoll implements AutoCloseable {
     private static final int CLOSE_ON_EXEC = 0x80000;
     private static final int EVENTS_PER_WAIT_MAX = 128;
 
-    /// `struct epoll_event` is packed only on x86-64: 32 bits of events, then 64 bits of data.
+    /// Indicates that `struct epoll_event` has no padding between the 32 bits of events and the 64 bits of data,
+    /// which is the case only on x86-64.
     private static final boolean PACKED = System.getProperty("os.arch").equals("amd64");
 
     private static final int EVENT_BYTES = PACKED ? 12 : 16;
@@ -45,6 +47,7 @@ public final class Epoll implements AutoCloseable {
     private final Arena arena = Arena.ofShared();
     private final MemorySegment events = arena.allocate((long) EVENT_BYTES * EVENTS_PER_WAIT_MAX, 8);
     private final MemorySegment waitState = Bindings.state(arena);
+    /// The value 1, which is written to the eventfd to wake the waiting thread.
     private final MemorySegment wakeIncrement = arena.allocateFrom(JAVA_LONG, 1);
     private final MemorySegment wakeReadBuffer = arena.allocate(JAVA_LONG);
     private final int epoll;
@@ -58,22 +61,24 @@ public final class Epoll implements AutoCloseable {
         control(EPOLL_CTL_ADD, wakeDescriptor, READABLE);
     }
 
-    /// Watches a descriptor until it is removed or closed.
+    /// Watches a descriptor until the descriptor is removed or closed.
+    ///
+    /// @param interest a combination of [#READABLE] and [#WRITABLE]
     public void add(int descriptor, int interest) throws KernelException {
         control(EPOLL_CTL_ADD, descriptor, interest);
     }
 
-    /// Watches a descriptor until its first event; [#rearm] watches it again.
+    /// Watches a descriptor for a single event (`EPOLLONESHOT`); [#rearm] enables the next event.
     public void addOnce(int descriptor, int interest) throws KernelException {
         control(EPOLL_CTL_ADD, descriptor, interest | ONE_SHOT);
     }
 
-    /// Watches a descriptor that [#addOnce] added until its next event.
+    /// Enables one more event for a descriptor that was added with [#addOnce].
     public void rearm(int descriptor, int interest) throws KernelException {
         control(EPOLL_CTL_MOD, descriptor, interest | ONE_SHOT);
     }
 
-    /// Stops watching a descriptor, if it is watched.
+    /// Stops watching a descriptor. Does nothing if the descriptor is not watched.
     public void remove(int descriptor) throws KernelException {
         control(EPOLL_CTL_DEL, descriptor, 0);
     }
@@ -90,10 +95,10 @@ public final class Epoll implements AutoCloseable {
         }
     }
 
-    /// Waits for events or for [#wake].
+    /// Blocks until a descriptor has an event, or another thread calls `wake()`.
     ///
-    /// @param ready receives the descriptors with events; its length is at least 1
-    /// @return the number of descriptors in `ready`; 0 after [#wake] or a signal
+    /// @param ready the array that receives the descriptors with events; at least 1 long
+    /// @return the number of descriptors in `ready`; 0 after a wake-up or a signal
     public int await(int[] ready) throws KernelException {
         try {
             int count = (int) WAIT.invokeExact(waitState, epoll, events, Math.min(EVENTS_PER_WAIT_MAX, ready.length), -1);
@@ -120,7 +125,8 @@ public final class Epoll implements AutoCloseable {
         }
     }
 
-    /// Makes [#await] return. Does nothing after [#close], when the descriptor's number may be another file's.
+    /// Makes a blocked [#await] return. Does nothing after [#close], when the descriptor's number may already
+    /// belong to another file.
     public synchronized void wake() throws KernelException {
         if (!isClosed) {
             int _ = NamedPipes.write(wakeDescriptor, wakeIncrement);

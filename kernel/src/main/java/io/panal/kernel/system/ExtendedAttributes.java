@@ -12,12 +12,14 @@ import java.lang.invoke.MethodHandle;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The extended attributes of a file of any kind, in all namespaces (xattr(7)). Each character of a name is a byte.
+/// Reads and writes the extended attributes of any kind of file, in all attribute namespaces (xattr(7)). Each
+/// character of an attribute's name stands for one byte.
 public final class ExtendedAttributes {
-    /// The kernel's limit for a value, and for the list of names.
+    /// The kernel's size limit for one attribute value, and for the list of names.
     public static final int LONGEST_BYTES = 65536;
 
-    /// On XFS and tmpfs, one file can have thousands of the longest values.
+    /// Limits the total size of the attribute values that are read from one file. On XFS and tmpfs, a file can
+    /// have thousands of values of the maximum size.
     private static final int TOTAL_BYTES_MAX = 1 << 20;
 
     private static final int E2BIG = 7;
@@ -29,6 +31,9 @@ public final class ExtendedAttributes {
 
     private ExtendedAttributes() {}
 
+    /// Reads all extended attributes of a file, sorted by name; empty if the file system supports none.
+    ///
+    /// @throws KernelException if reading fails, or the values exceed 1 MiB in total
     public static SortedMap<String, byte[]> of(FileHandle file) throws KernelException {
         SortedMap<String, byte[]> found = new TreeMap<>();
         int needed = attempt(LIST, file, 0, 0, 0);
@@ -54,6 +59,7 @@ public final class ExtendedAttributes {
         return found;
     }
 
+    /// Creates or replaces an extended attribute of a file.
     public static void set(FileHandle file, String name, byte[] value) throws KernelException {
         try (Arena arena = Arena.ofConfined()) {
             long text = FileHandle.toCString(arena, name.getBytes(ISO_8859_1));
@@ -62,6 +68,9 @@ public final class ExtendedAttributes {
         }
     }
 
+    /// Removes an extended attribute from a file.
+    ///
+    /// @throws KernelException if the attribute does not exist
     public static void remove(FileHandle file, String name) throws KernelException {
         try (Arena arena = Arena.ofConfined()) {
             long text = FileHandle.toCString(arena, name.getBytes(ISO_8859_1));
@@ -69,13 +78,14 @@ public final class ExtendedAttributes {
         }
     }
 
-    /// One shape serves all, as in [FileHandle].
+    /// Binds an xattr function with one generic signature of five integer arguments, as [FileHandle] does.
     private static MethodHandle bind(String name) {
         return Bindings.bindVariadic(
                 name, FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG), 1);
     }
 
-    /// The handle's path leads to the file itself, even if that is a symbolic link.
+    /// Calls an xattr function on a file, and returns the result or the negated `errno`. The handle's path in
+    /// `/proc` leads to the file itself, even for a symlink.
     private static int attempt(MethodHandle function, FileHandle file, long a, long b, long c) {
         return Bindings.attempt((arena, state) ->
                 (int) function.invokeExact(state, FileHandle.toCString(arena, FileHandle.bytes(file.path())), a, b, c, 0L));

@@ -10,12 +10,12 @@ import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 
-/// Capabilities that a program file gives its processes, as `setcap` sets them: the extended attribute
-/// `security.capability` (capabilities(7)). Java reads only attributes that begin with `user.`.
+/// Reads and writes the Linux capabilities of an executable, as `setcap` does, in the extended attribute
+/// `security.capability` (capabilities(7)). Java's own API reads only attributes that begin with `user.`.
 public final class FileCapabilities {
     private static final String ATTRIBUTE_NAME = "security.capability";
     private static final int ENODATA = 61;
-    /// The kernel's newest form has 24 bytes.
+    /// The size of the buffer for the attribute's value. The kernel's newest format has 24 bytes.
     private static final int BUFFER_BYTES = 64;
 
     private static final MethodHandle READ =
@@ -25,8 +25,10 @@ public final class FileCapabilities {
 
     private FileCapabilities() {}
 
-    /// @param path the file's name in bytes; a symbolic link is not followed
-    /// @return the attribute as the kernel stores it; empty if the file has none
+    /// Reads a file's attribute `security.capability`.
+    ///
+    /// @param path the file's path in bytes; a symlink is not followed
+    /// @return the raw value as the kernel stores the attribute; empty if the file has no capabilities
     public static byte[] read(byte[] path) throws KernelException {
         try (var arena = Arena.ofConfined()) {
             MemorySegment value = arena.allocate(BUFFER_BYTES);
@@ -40,10 +42,11 @@ public final class FileCapabilities {
         }
     }
 
-    /// Sets the attribute. A change of the file's owner removes it, so set the owner first.
+    /// Sets a file's attribute `security.capability`. Changing the file's owner removes the attribute, so the
+    /// owner must be set first.
     ///
-    /// @param path the file's name in bytes; a symbolic link is not followed
-    /// @param capabilities the capabilities as [#read] returns them
+    /// @param path the file's path in bytes; a symlink is not followed
+    /// @param capabilities the raw value, in the format of [#read]
     public static void write(byte[] path, byte[] capabilities) throws KernelException {
         Bindings.call("lsetxattr " + ATTRIBUTE_NAME, (arena, state) -> (int) WRITE.invokeExact(
                 state,

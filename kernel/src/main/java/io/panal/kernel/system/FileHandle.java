@@ -21,12 +21,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/// A file of any kind that a stranger controls. The handle stays with this file, whatever takes its name later.
+/// Gives race-free access to an untrusted file of any kind. The handle keeps referring to the same inode, even if
+/// another file takes the name later.
 ///
-/// Taking a handle does not open the file (`O_PATH`), so a FIFO cannot block and a device is not touched. Names are
-/// bytes, because a stranger's need not be UTF-8. See `docs/decisions/strangers-files.md`.
+/// Creating a handle does not really open the file (`O_PATH`), so a FIFO cannot block and a device is not touched.
+/// Names are bytes, because untrusted names need not be UTF-8. See `docs/decisions/strangers-files.md`.
 public final class FileHandle implements Closeable {
-    /// The same number on all processors. `linux/openat2.h` describes the arguments.
+    /// The number of the system call openat2, which is the same on all CPU architectures. `linux/openat2.h`
+    /// describes the arguments.
     private static final long OPENAT2 = 437;
 
     private static final long RESOLVE_NO_XDEV = 1;
@@ -61,10 +63,12 @@ public final class FileHandle implements Closeable {
     private static final MethodHandle SET_OWNER = bind("fchownat");
     private static final MethodHandle SET_MODE = bind("fchmodat");
 
-    /// Opened once, because a [PrivateRoot] has no `/proc`, or a stranger's.
+    /// A descriptor of the directory `/proc/self/fd`. Opened once in advance, because inside a [PrivateRoot]
+    /// `/proc` is missing or untrusted.
     private static final int PROC_SELF_FD = openProcSelfFd();
 
-    /// Java cannot load classes in a [PrivateRoot]. Naming them here loads them before.
+    /// The classes that must be loaded in advance, because Java cannot load classes inside a [PrivateRoot].
+    /// Listing a class here loads the class.
     static final List<Class<?>> PRELOADED_CLASSES =
             List.of(Facts.class, Inode.class, NameConsumer.class, ContentStream.class, OpenDescriptor.class, KernelException.class);
 
@@ -72,35 +76,43 @@ public final class FileHandle implements Closeable {
     private final Facts facts;
     private final Inode inode;
 
-    /// What the file was when the handle was taken.
+    /// The metadata (stat) of a file at the time when the handle was created.
     ///
-    /// @param mode kind and permissions, see inode(7)
-    /// @param major with `minor`, the number of a device
+    /// @param mode the file type and permissions, see inode(7)
+    /// @param user the owner's UID
+    /// @param group the GID
+    /// @param major the major number of a device file
+    /// @param minor the minor number of a device file
     public record Facts(int mode, long user, long group, long sizeBytes, Instant modified, int major, int minor) {
+        /// Returns whether the file type is a directory; false for a symlink to a directory.
         public boolean isDirectory() {
             return (mode & 0170000) == 0040000;
         }
 
+        /// Returns whether the file is a named pipe (FIFO).
         public boolean isPipe() {
             return (mode & 0170000) == 0010000;
         }
 
+        /// Returns whether the file is a regular file, as opposed to a directory, symlink, device, socket or
+        /// pipe.
         public boolean isRegular() {
             return (mode & 0170000) == 0100000;
         }
     }
 
-    /// Which file it is, and which version of it, when the handle was taken.
+    /// Identifies a file and the file's version at the time when the handle was created.
     ///
-    /// @param device the device of its file system; each subvolume of btrfs has its own
-    /// @param links how many names it has
-    /// @param modifiedNanos since 1970; wraps around after the year 2262
-    /// @param changedNanos its ctime in the same unit, which no program can set
+    /// @param device the device number of the file system; each btrfs subvolume has a separate number
+    /// @param links the number of hard links
+    /// @param modifiedNanos the mtime in nanoseconds since 1970; wraps around after the year 2262
+    /// @param changedNanos the ctime in the same unit, which no program can set
     public record Inode(
             long device, long number, int links, long allocatedBytes, long modifiedNanos, long changedNanos) {}
 
-    /// Receives the names in a directory.
+    /// Receives the names of a directory's entries during a listing.
     interface NameConsumer {
+        /// Handles the name of one directory entry; never `.` or `..`.
         void accept(byte[] name) throws IOException;
     }
 
@@ -141,8 +153,8 @@ public final class FileHandle implements Closeable {
                 statx.get(JAVA_LONG, 96) * 1_000_000_000 + statx.get(JAVA_INT, 104));
     }
 
-    /// The inode of a name in this directory, with one system call instead of a handle's three; empty for a
-    /// directory.
+    /// Returns the inode data of an entry in this directory, or empty if the entry is a directory. Needs one
+    /// system call, while a handle needs three.
     Optional<Inode> inodeOfFile(byte[] name) throws KernelException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment statx = arena.allocate(256, 8);
@@ -151,13 +163,15 @@ public final class FileHandle implements Closeable {
         }
     }
 
-    /// The file at a path; a link at its end is not followed. No stranger may control the directories above it,
-    /// unless the caller runs in a [PrivateRoot].
+    /// Creates a handle for the file at a path, without following a symlink in the last component.
+    ///
+    /// The parent directories must be trusted, unless the caller runs in a [PrivateRoot].
     public static FileHandle of(byte[] path) throws KernelException {
         return new FileHandle(open(AT_FDCWD, path, O_PATH_CLOEXEC | O_NOFOLLOW, 0));
     }
 
-    /// The file that a path leads to if `root` is the root directory: no link and no `..` leads out of it.
+    /// Resolves a path as if `root` were the root directory (`RESOLVE_IN_ROOT`), so that no symlink and no `..`
+    /// can escape.
     public static FileHandle resolveInRoot(Path root, String path) throws IOException {
         try (var top = new OpenDescriptor(open(AT_FDCWD, bytes(root), O_PATH_CLOEXEC, 0))) {
             return new FileHandle(
@@ -165,9 +179,10 @@ public final class FileHandle implements Closeable {
         }
     }
 
-    /// The file that a relative path leads to in a directory.
+    /// Resolves a relative path within a directory (`RESOLVE_BENEATH`), and follows only symlinks that stay
+    /// inside.
     ///
-    /// @throws KernelException with `EXDEV` if a link or `..` leads out of the directory
+    /// @throws KernelException with `EXDEV` if a symlink or `..` leads out of the directory
     public static FileHandle resolveBeneath(Path directory, String path) throws IOException {
         try (var top = new OpenDescriptor(open(AT_FDCWD, bytes(directory), O_PATH_CLOEXEC, 0))) {
             return new FileHandle(
@@ -175,25 +190,32 @@ public final class FileHandle implements Closeable {
         }
     }
 
-    /// The file at a relative path without `..` in this directory. No link is followed.
+    /// Returns a handle for a file below this directory, without following any symlink.
+    ///
+    /// @param path a relative path, which must not contain `..`
     public FileHandle resolveNoFollow(byte[] path) throws KernelException {
         return new FileHandle(open(descriptor, path, O_PATH_CLOEXEC | O_NOFOLLOW, RESOLVE_NO_SYMLINKS));
     }
 
-    /// As [#resolveNoFollow], but fails for a mount point.
+    /// Returns a handle for an entry of this directory without following a symlink, and fails if the entry is a
+    /// mount point.
     FileHandle resolveInSameMount(byte[] name) throws KernelException {
         return new FileHandle(open(descriptor, name, O_PATH_CLOEXEC | O_NOFOLLOW, RESOLVE_NO_XDEV));
     }
 
+    /// Returns the file's type, owner, size and mtime, as read when the handle was created.
     public Facts facts() {
         return facts;
     }
 
+    /// Returns the file's inode number, link count and timestamps, as read when the handle was created.
     public Inode inode() {
         return inode;
     }
 
-    /// Opens a regular file or a directory; the caller closes the descriptor.
+    /// Opens this regular file or directory for real I/O, and returns a descriptor that the caller must close.
+    ///
+    /// @throws IOException for any other kind of file
     int reopen(long flags) throws IOException {
         if (!facts.isRegular() && !facts.isDirectory()) {
             throw new IOException("neither a regular file nor a directory");
@@ -201,14 +223,16 @@ public final class FileHandle implements Closeable {
         return open(PROC_SELF_FD, bytes(descriptor), flags | O_RDONLY_CLOEXEC, 0);
     }
 
-    /// A path to this very file while the handle is open, to mount it or connect to it. Not for a [PrivateRoot].
+    /// Returns a path in `/proc/self/fd` that leads to exactly this file while the handle is open, for mounting or
+    /// connecting. Not usable in a [PrivateRoot].
     public Path path() {
         return Path.of("/proc/self/fd/" + descriptor);
     }
 
-    /// Opens a regular file. The stream ends at the size in [#facts], so the files of `/proc` are empty.
+    /// Opens this regular file for reading. The stream ends at the size in [#facts], so the files of `/proc`
+    /// appear empty.
     ///
-    /// @throws IOException if it is another kind of file
+    /// @throws IOException for any other kind of file
     public InputStream content() throws IOException {
         if (!facts.isRegular()) {
             throw new IOException("not a regular file");
@@ -216,7 +240,7 @@ public final class FileHandle implements Closeable {
         return new ContentStream(open(PROC_SELF_FD, bytes(descriptor), O_RDONLY_CLOEXEC, 0), facts.sizeBytes());
     }
 
-    /// The target of a symbolic link.
+    /// Returns the target of this symlink, as raw bytes.
     public byte[] readLink() throws KernelException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment target = arena.allocate(PAGE_BYTES);
@@ -226,7 +250,10 @@ public final class FileHandle implements Closeable {
         }
     }
 
-    /// Sets the times of a file, see [#of]. Java would open the file for this, which may be a FIFO by now.
+    /// Sets a file's access and modification times, without following a symlink; the path must be safe as for
+    /// [#of].
+    ///
+    /// Java's own method would open the file, which may have been replaced by a FIFO.
     public static void setTimes(byte[] path, Instant time) throws KernelException {
         try (Arena arena = Arena.ofConfined()) {
             long seconds = time.getEpochSecond();
@@ -235,25 +262,29 @@ public final class FileHandle implements Closeable {
         }
     }
 
-    /// Another handle of this file, with its present facts.
+    /// Returns a new handle for the same file, with freshly read metadata.
     public FileHandle duplicate() throws KernelException {
         return new FileHandle(open(PROC_SELF_FD, bytes(descriptor), O_PATH_CLOEXEC, 0));
     }
 
+    /// Sets the UID and GID of this file. For a symlink, changes the link itself.
     public void setOwner(long user, long group) throws KernelException {
         try (Arena arena = Arena.ofConfined()) {
             call("set owner", SET_OWNER, descriptor, toCString(arena, new byte[0]), user, group, AT_EMPTY_PATH);
         }
     }
 
-    /// Not for a symbolic link, which has no permissions.
+    /// Sets this file's permission bits, the lower twelve bits of `mode`. Must not be called for a symlink, which
+    /// has no permissions.
     public void setPermissions(int mode) throws KernelException {
         try (Arena arena = Arena.ofConfined()) {
             call("set mode", SET_MODE, PROC_SELF_FD, toCString(arena, bytes(descriptor)), mode & 07777, 0, 0);
         }
     }
 
-    /// @param nanos since 1970
+    /// Sets this file's modification time, and leaves the access time unchanged.
+    ///
+    /// @param nanos the time in nanoseconds since 1970
     public void setModified(long nanos) throws KernelException {
         try (Arena arena = Arena.ofConfined()) {
             long seconds = Math.floorDiv(nanos, SECOND_NANOS);
@@ -262,7 +293,7 @@ public final class FileHandle implements Closeable {
         }
     }
 
-    /// Gives a file another name in this directory.
+    /// Creates a hard link to `file` under `name` in this directory.
     public void createHardLink(byte[] name, FileHandle file) throws KernelException {
         try (Arena arena = Arena.ofConfined()) {
             long from = toCString(arena, bytes(file.descriptor));
@@ -270,6 +301,7 @@ public final class FileHandle implements Closeable {
         }
     }
 
+    /// Creates a symlink to `target` under `name` in this directory.
     public void createSymbolicLink(byte[] name, byte[] target) throws KernelException {
         try (Arena arena = Arena.ofConfined()) {
             call("create link", MAKE_LINK, toCString(arena, target), descriptor, toCString(arena, name), 0, 0);
@@ -284,7 +316,8 @@ public final class FileHandle implements Closeable {
         }
     }
 
-    /// Lists a directory, one page at a time. A directory that is deleted meanwhile has no more names.
+    /// Passes the names in this directory to a consumer, and reads one memory page of names at a time. If the
+    /// directory is deleted meanwhile, the listing ends.
     void list(NameConsumer names) throws IOException {
         try (Arena arena = Arena.ofConfined();
                 var open = new OpenDescriptor(open(descriptor, bytes("."), O_RDONLY_CLOEXEC, 0))) {
@@ -301,6 +334,7 @@ public final class FileHandle implements Closeable {
         }
     }
 
+    /// Reads the next directory entries into `page`, and returns the number of bytes; 0 at the end.
     private static int readEntries(OpenDescriptor directory, MemorySegment page) throws KernelException {
         try {
             return call("list", READ_NAMES, directory.number(), page.address(), PAGE_BYTES, 0, 0);
@@ -310,7 +344,9 @@ public final class FileHandle implements Closeable {
         }
     }
 
-    /// Deletes a name in this directory, or an absolute path.
+    /// Deletes a file or an empty directory.
+    ///
+    /// @param name a name in this directory, or an absolute path
     void delete(byte[] name, boolean isDirectory) throws KernelException {
         try (Arena arena = Arena.ofConfined()) {
             String description = "delete " + new String(name, UTF_8);
@@ -329,6 +365,7 @@ public final class FileHandle implements Closeable {
         SystemCalls.close(descriptor);
     }
 
+    /// Reads a regular file from a descriptor, up to the size that the file had when the handle was created.
     private static final class ContentStream extends BlockInput {
         private final int descriptor;
         private long remainingBytes;
@@ -393,17 +430,22 @@ public final class FileHandle implements Closeable {
         }
     }
 
+    /// Returns the UTF-8 bytes of a path, a name or a descriptor's number.
     static byte[] bytes(Object name) {
         return name.toString().getBytes(UTF_8);
     }
 
+    /// Copies bytes into native memory with a terminating NUL, and returns the address.
     static long toCString(Arena arena, byte[] name) {
         return arena.allocateFrom(JAVA_BYTE, Arrays.copyOf(name, name.length + 1))
                 .address();
     }
 
-    /// On Linux, numbers and addresses go into the same registers, and a function ignores those that it does not
-    /// need. So one shape serves all, and Java generates one stub.
+    /// Binds a libc function with one generic signature of five integer arguments, so that Java generates only one
+    /// stub.
+    ///
+    /// On Linux, integers and addresses are passed in the same registers, and a function ignores surplus
+    /// arguments.
     private static MethodHandle bind(String name) {
         return Bindings.bindVariadic(
                 name, FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG), 1);

@@ -12,31 +12,36 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiConsumer;
 
-/// Visits, measures and deletes directories with everything in them, even while a stranger changes them.
+/// Walks, measures and deletes directory trees safely, even while an untrusted process changes the tree.
 ///
-/// Each step goes from the [FileHandle] of a directory to a name in it, and follows no link. Memory has a limit,
-/// whatever the number of files. Files that disappear meanwhile are skipped. The path of the tree is as for
-/// [FileHandle#of].
+/// Each step resolves one name relative to the directory's [FileHandle], and follows no symlink. Memory use is
+/// bounded, whatever the number of files. Files that disappear meanwhile are skipped. The path of the tree must be
+/// safe as for [FileHandle#of].
 public final class FileTrees {
-    /// Each level takes two descriptors and a part of the stack.
+    /// Limits the recursion into subdirectories, because each level takes two descriptors and stack space.
     private static final int DEPTH_MAX = 128;
 
-    /// Limits the names that a walk holds to sort them.
+    /// Limits the memory for the names that a walk buffers for sorting.
     private static final int SORTED_BYTES_MAX = 4 << 20;
-    /// The same limit for walks whose order does not matter, of which many run at once.
+    /// Limits the memory for buffered names in walks whose order does not matter. The limit is low because many
+    /// such walks run at once.
     private static final int UNORDERED_BYTES_MAX = 64 << 10;
 
-    /// Java cannot load classes in a [PrivateRoot]. Naming them here loads them before.
+    /// The classes that must be loaded in advance, because Java cannot load classes inside a [PrivateRoot].
+    /// Listing a class here loads the class.
     static final List<Class<?>> PRELOADED_CLASSES = List.of(Visitor.class, Walk.class, Deletion.class, TooDeep.class);
 
-    /// Receives each file of a tree, a directory before its content.
+    /// Receives each file of a directory tree in pre-order: a directory before the directory's entries.
     public interface Visitor {
-        /// @param path relative to the tree; empty for the tree itself
-        /// @param file open during this call
-        /// @return whether to visit the content of a directory
+        /// Handles one file or directory of the tree.
+        ///
+        /// @param path the path relative to the tree; empty for the tree's root
+        /// @param file a handle that is valid only during this call
+        /// @return whether to descend into a directory
         boolean visit(byte[] path, FileHandle file) throws IOException;
     }
 
+    /// Signals that a walk has reached the limit of 128 nested directories.
     private static final class TooDeep extends IOException {
         private static final long serialVersionUID = 1L;
 
@@ -47,19 +52,22 @@ public final class FileTrees {
 
     private FileTrees() {}
 
-    /// Visits the names of a directory in the order of their bytes, so that equal trees give equal archives. Where
-    /// more than 4 MiB of names would have to wait for that, they come in the file system's order.
+    /// Visits all files of a tree, with each directory sorted by the bytes of the names, so that equal trees give
+    /// equal archives.
     ///
-    /// @throws IOException also if the tree does not exist, or has more than 128 levels
+    /// Names beyond a buffer of 4 MiB are visited in the file system's order.
+    ///
+    /// @throws IOException if reading fails, the tree does not exist, or the tree has more than 128 levels
     public static void walk(byte[] tree, Visitor visitor) throws IOException {
         try (FileHandle top = FileHandle.of(tree)) {
             new Walk(visitor, Optional.empty(), SORTED_BYTES_MAX).visit(top, new byte[0], 0);
         }
     }
 
-    /// Visits a tree with little memory, and so sorts only small directories.
+    /// Visits all files of a tree with little memory, and therefore sorts only small directories.
     ///
-    /// @param files if present, it gets the path and inode of all but directories, in place of the visitor
+    /// @param files an optional callback that receives the path and inode of every non-directory, in place of the
+    ///     visitor
     public static void walkUnordered(byte[] tree, Visitor visitor, Optional<BiConsumer<byte[], FileHandle.Inode>> files)
             throws IOException {
         try (FileHandle top = FileHandle.of(tree)) {
@@ -67,11 +75,13 @@ public final class FileTrees {
         }
     }
 
+    /// Performs one recursive traversal of a tree, and sorts names within a memory budget.
     private static final class Walk {
         private static final int NAME_OVERHEAD_BYTES = 32;
 
         private final Visitor visitor;
         private final Optional<BiConsumer<byte[], FileHandle.Inode>> nonDirectoryConsumer;
+        /// The remaining memory budget for buffered names.
         private long freeBytes;
 
         Walk(Visitor visitor, Optional<BiConsumer<byte[], FileHandle.Inode>> files, long freeBytes) {
@@ -134,7 +144,7 @@ public final class FileTrees {
         return joined;
     }
 
-    /// The size of the regular files in the first 128 levels; zero if the tree does not exist.
+    /// Returns the total size of the regular files in a tree's first 128 levels; zero if the tree does not exist.
     public static long sizeBytes(Path tree) throws IOException {
         long[] totalBytes = {0};
         try {
@@ -151,7 +161,7 @@ public final class FileTrees {
         return totalBytes[0];
     }
 
-    /// When a regular file of a tree was last modified; the epoch if it has none.
+    /// Returns the latest modification time of the regular files in a tree; the epoch if there are none.
     public static Instant modifiedAt(Path tree) throws IOException {
         Instant[] latest = {Instant.EPOCH};
         walkUnordered(
@@ -174,25 +184,28 @@ public final class FileTrees {
         return depth;
     }
 
-    /// A few sparse files would overflow the sum.
+    /// Adds a regular file's size to a total, and saturates at `Long.MAX_VALUE`, because a few sparse files could
+    /// overflow the total.
     private static long addFileSize(long totalBytes, FileHandle file) {
         return file.facts().isRegular() ? totalBytes + Math.min(file.facts().sizeBytes(), Long.MAX_VALUE - totalBytes) : totalBytes;
     }
 
-    /// Deletes a file, or a tree of any depth, if it exists.
+    /// Deletes a file, or a directory tree of any depth. A missing path is no error.
     ///
-    /// @return the size of its regular files in bytes
-    /// @throws IOException also if something is mounted inside the tree; its files remain
+    /// @return the total size of the deleted regular files in bytes
+    /// @throws IOException if deleting fails, or something is mounted inside the tree; the mount's files are not
+    ///     deleted
     public static long delete(Path tree) throws IOException {
         return delete(FileHandle.bytes(tree.toAbsolutePath()));
     }
 
-    /// As [#delete(Path)], for an absolute path that need not be UTF-8.
+    /// Deletes a file or directory tree like [#delete(Path)], for an absolute path that need not be UTF-8.
     public static long delete(byte[] tree) throws IOException {
         return delete(tree, new Deletion(false));
     }
 
-    /// As [#delete(Path)], but a subvolume of btrfs goes as a whole, even a read-only one. Not for a [PrivateRoot].
+    /// Deletes a directory tree like [#delete(Path)], and deletes each btrfs subvolume in one step, even a
+    /// read-only subvolume. Not usable in a [PrivateRoot].
     public static void deleteWithSubvolumes(Path tree) throws IOException {
         Path path = tree.toAbsolutePath();
         byte[] name = FileHandle.bytes(String.valueOf(path.getFileName()));
@@ -222,7 +235,8 @@ public final class FileTrees {
         return deletion.deletedBytes;
     }
 
-    /// Moves directories that are too deep to the top, where the next round finds them.
+    /// Deletes the content of a directory tree with bounded recursion. Directories beyond the depth limit are
+    /// moved to the tree's root, for the next pass.
     private static final class Deletion {
         private final boolean deletesSubvolumes;
         private long deletedBytes;

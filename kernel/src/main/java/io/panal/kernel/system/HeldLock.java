@@ -12,12 +12,14 @@ public final class HeldLock implements AutoCloseable {
         this.lock = lock;
     }
 
+    /// Acquires a lock, and returns a resource whose `close` releases the lock.
     public static HeldLock lock(Lock lock) {
         var held = new HeldLock(lock);
         lock.lock();
         return held;
     }
 
+    /// Acquires a lock unless the thread is interrupted, and returns a resource whose `close` releases the lock.
     public static HeldLock lockInterruptibly(Lock lock) throws InterruptedException {
         var held = new HeldLock(lock);
         lock.lockInterruptibly();

@@ -21,7 +21,8 @@ public final class HostMounts {
     private static final long BIND = 4096;
     private static final long RECURSIVE = 16384;
 
-    /// Options of mount(8) that the kernel takes as flags. Options that only disable such a flag are in `DEFAULTS`.
+    /// The options of mount(8) that the kernel takes as flag bits. Options that only disable such a flag are in
+    /// [#DEFAULTS].
     ///
     /// Source: `linux/mount.h`.
     private static final Map<String, Long> FLAGS_BY_OPTION = Map.ofEntries(
@@ -40,7 +41,8 @@ public final class HostMounts {
             Map.entry("relatime", 1L << 21),
             Map.entry("strictatime", 1L << 24));
 
-    /// Options of mount(8) that set the propagation, which the kernel changes only on an existing mount.
+    /// The flag bits of the mount(8) options that set the propagation, which the kernel can change only on an
+    /// existing mount.
     private static final Map<String, Long> PROPAGATIONS = Map.of(
             "unbindable",
             1L << 17,
@@ -59,6 +61,7 @@ public final class HostMounts {
             "rshared",
             (1L << 20) | RECURSIVE);
 
+    /// The options of mount(8) that only restate a default, and are ignored.
     private static final List<String> DEFAULTS = List.of(
             "defaults",
             "rw",
@@ -74,10 +77,11 @@ public final class HostMounts {
 
     private HostMounts() {}
 
-    /// Mounts a file system by mount(2), without the helper programs of mount(8). The options do not appear in any
-    /// process list.
+    /// Mounts a file system with mount(2), without the helper programs of mount(8), so that the options appear in
+    /// no process list.
     ///
-    /// @param options the options of mount(8); the file system gets those that it defines itself
+    /// @param options the options in the syntax of mount(8); options that are not generic flags are passed to the
+    ///     file system
     public static void mount(String type, String source, Path target, List<String> options) throws IOException {
         long bits = 0;
         long propagation = 0;
@@ -101,9 +105,9 @@ public final class HostMounts {
         }
     }
 
-    /// Mounts the union of some directories, read-only.
+    /// Mounts the union of several directories as a read-only overlay.
     ///
-    /// @param directories topmost first, possibly none
+    /// @param directories the layers, topmost first; may be empty
     public static void mountLayers(List<Path> directories, Path target) throws IOException {
         if (directories.size() < 2) {
             // The kernel's overlay needs at least two directories.
@@ -129,10 +133,10 @@ public final class HostMounts {
         }
     }
 
-    /// Binds a file or directory inside `directory` to a target, which is created. A symbolic link that leads out
-    /// of `directory` is refused.
+    /// Bind-mounts a file or directory from inside `directory` onto a target, which is created. Rejects a symlink
+    /// that leads out of `directory`.
     ///
-    /// @param subpath relative path of the file or directory
+    /// @param subpath the source's path relative to `directory`
     public static void bindBelow(Path directory, String subpath, Path target) throws IOException {
         try (FileHandle found = FileHandle.resolveBeneath(directory, subpath)) {
             if (found.facts().isDirectory()) {
@@ -148,7 +152,7 @@ public final class HostMounts {
         }
     }
 
-    /// Whether `target` itself is a mount point.
+    /// Returns whether `target` itself is a mount point, according to `/proc/self/mountinfo`.
     public static boolean isMounted(Path target) throws IOException {
         return countMounts(target) > 0;
     }
@@ -166,9 +170,10 @@ public final class HostMounts {
         }
     }
 
-    /// Unmounts everything at `target`, and returns as soon as it has left the mount table.
+    /// Unmounts everything at `target`, and returns as soon as the mounts have left the mount table.
     ///
-    /// Even a lazy umount(2) then shuts the file system down, which waits for its server without limit.
+    /// Does not wait for the system call to end: even a lazy umount(2) shuts the file system down, which can wait
+    /// indefinitely for a server.
     public static void detach(Path target) throws IOException {
         for (long count = countMounts(target); count > 0; count = countMounts(target)) {
             var call = BlockingCall.start("unmount", () -> SystemCalls.unmount(target));
@@ -180,7 +185,7 @@ public final class HostMounts {
         }
     }
 
-    /// Unmounts everything that is mounted at `target`.
+    /// Unmounts everything that is mounted at `target`, and waits until each system call has returned.
     public static void unmount(Path target) throws IOException {
         while (isMounted(target)) {
             // The kernel may wait for the file system's server, which would hold a carrier of virtual threads.

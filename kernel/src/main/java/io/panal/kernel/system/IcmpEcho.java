@@ -13,9 +13,9 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 
-/// Sends ICMP echo requests, which the kernels of reachable hosts answer. Not for concurrent use.
+/// Pings hosts with ICMP echo requests over raw IPv4 and IPv6 sockets. Not thread-safe.
 ///
-/// Source: RFC 792, RFC 4443 (4.1, 4.2); icmp(7), raw(7); RFC 3542 (3.1, 3.2) for content and filters of IPv6
+/// Source: RFC 792, RFC 4443 (4.1, 4.2); icmp(7), raw(7); RFC 3542 (3.1, 3.2) for the content and filters of IPv6
 /// sockets.
 public final class IcmpEcho implements Closeable {
     private static final int ICMP = 1;
@@ -28,7 +28,7 @@ public final class IcmpEcho implements Closeable {
     private static final int ICMPV6_FILTER = 1;
     private static final byte ECHO_REPLY6 = (byte) 129;
     private static final byte ECHO_REQUEST6 = (byte) 128;
-    /// A bit for each ICMPv6 type, set for the types to discard: all except echo replies.
+    /// The ICMPv6 socket filter, with a bit set for each message type to discard: all types except echo replies.
     private static final int[] ONLY_REPLIES6 = {-1, -1, -1, -1, ~(1 << 1), -1, -1, -1};
 
     private static final int HEADER_BYTES = 8;
@@ -58,7 +58,7 @@ public final class IcmpEcho implements Closeable {
         echoRequest6.copyFrom(MemorySegment.ofArray(new byte[] {ECHO_REQUEST6, 0, 0, 0, identifier[0], identifier[1], 0, 0}));
     }
 
-    /// Opens the sockets in a namespace. Only the calling thread may use and close the result.
+    /// Opens the raw ICMP sockets in a network namespace. Only the calling thread may use and close the result.
     ///
     /// @throws KernelException without the capability CAP_NET_RAW
     public static IcmpEcho open(NetworkNamespace namespace) throws IOException {
@@ -67,7 +67,9 @@ public final class IcmpEcho implements Closeable {
         return new IcmpEcho(descriptor, namespace.enter(IcmpEcho::openIpv6));
     }
 
-    /// @return empty if the kernel has no IPv6
+    /// Opens a raw ICMPv6 socket that receives only echo replies.
+    ///
+    /// @return the descriptor, or empty if the kernel has no IPv6
     private static Optional<Integer> openIpv6() throws KernelException {
         int descriptor;
         try {
@@ -84,7 +86,7 @@ public final class IcmpEcho implements Closeable {
 
     /// Sends an echo request to a host; [#replies] returns the reply later.
     ///
-    /// @return false if the kernel could not send it, for example without a route
+    /// @return false if the kernel could not send the request, for example without a route
     public boolean request(InetAddress host) {
         byte[] address = host.getAddress();
         if (host instanceof Inet4Address) {
@@ -95,7 +97,7 @@ public final class IcmpEcho implements Closeable {
         return descriptor6.isPresent() && Sockets.sendTo(descriptor6.get(), echoRequest6, target6, address, callState);
     }
 
-    /// The hosts that have replied since the last call. Returns at once.
+    /// Returns the hosts whose echo replies have arrived since the last call. Does not block.
     public Set<InetAddress> replies() throws IOException {
         Set<InetAddress> responders = new HashSet<>();
         for (int length = Sockets.receiveNow(descriptor, response, callState);

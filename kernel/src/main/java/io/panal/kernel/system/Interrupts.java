@@ -2,19 +2,24 @@ package io.panal.kernel.system;
 
 import java.io.InterruptedIOException;
 
-/// Waits where no [InterruptedException] may be thrown. An interrupted thread keeps its flag.
+/// Runs blocking operations in places that may not throw [InterruptedException], and restores the thread's
+/// interrupt flag.
 public final class Interrupts {
     private Interrupts() {}
 
+    /// A blocking operation without a result, which may be interrupted.
     public interface InterruptibleAction<E extends Exception> {
+        /// Performs the blocking operation.
         void run() throws E, InterruptedException;
     }
 
+    /// A blocking operation with a result, which may be interrupted.
     public interface InterruptibleSupplier<T, E extends Exception> {
+        /// Performs the blocking operation, and returns the result.
         T get() throws E, InterruptedException;
     }
 
-    /// Returns when the work has ended or is interrupted.
+    /// Runs a blocking operation. On an interrupt, restores the interrupt flag and returns normally.
     public static <E extends Exception> void runOrReturn(InterruptibleAction<E> work) throws E {
         try {
             work.run();
@@ -23,6 +28,8 @@ public final class Interrupts {
         }
     }
 
+    /// Runs a blocking operation. On an interrupt, restores the interrupt flag and throws an
+    /// `InterruptedIOException` with `message`.
     public static <E extends Exception> void runOrFail(InterruptibleAction<E> work, String message) throws E, InterruptedIOException {
         try {
             work.run();
@@ -31,6 +38,8 @@ public final class Interrupts {
         }
     }
 
+    /// Returns the result of a blocking operation. On an interrupt, restores the interrupt flag and throws an
+    /// `InterruptedIOException` with `message`.
     public static <T, E extends Exception> T callOrFail(InterruptibleSupplier<T, E> source, String message)
             throws E, InterruptedIOException {
         try {
@@ -40,7 +49,8 @@ public final class Interrupts {
         }
     }
 
-    /// Sets the flag again, and returns what to throw in place of a caught [InterruptedException].
+    /// Restores the thread's interrupt flag, and returns the exception to throw in place of a caught
+    /// [InterruptedException].
     public static InterruptedIOException failure(String message) {
         Thread.currentThread().interrupt();
         return new InterruptedIOException(message);

@@ -2,7 +2,8 @@ package io.panal.kernel.system;
 
 import java.io.IOException;
 
-/// The kernel refused a call: the message says what was asked, and the error number why.
+/// Signals a failed system call or netlink request. The message names the operation, and [#error] returns the
+/// `errno`.
 public final class KernelException extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -30,22 +31,28 @@ public final class KernelException extends IOException {
 
     private final int error;
 
-    /// @param error positive errno, see errno(3)
+    /// Creates an exception for a failed kernel operation.
+    ///
+    /// @param error the positive error number, see errno(3)
     public KernelException(String operation, int error) {
         this(operation, error, "");
     }
 
+    /// Creates an exception for a failed kernel operation, with further details.
+    ///
+    /// @param error the positive error number, see errno(3)
+    /// @param explanation the details to append to the message; may be empty
     public KernelException(String operation, int error, String explanation) {
         super(operation + ": " + describeErrno(error) + (explanation.isEmpty() ? "" : ": " + explanation));
         this.error = error;
     }
 
-    /// The positive errno.
+    /// Returns the positive `errno` of the failed operation.
     public int error() {
         return error;
     }
 
-    /// Throws this exception unless it has the expected error number.
+    /// Rethrows this exception unless the `errno` equals `expected`.
     public void rethrowUnless(int expected) throws KernelException {
         if (error != expected) {
             throw this;

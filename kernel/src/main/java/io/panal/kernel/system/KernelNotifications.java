@@ -5,10 +5,11 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 
-/// Tells whether any program has changed the links, addresses, routes, neighbours or IPsec state of a namespace.
+/// Detects whether any program has changed the links, addresses, routes, neighbours or IPsec state of a network
+/// namespace.
 ///
-/// It does not tell what changed. Its netlink socket stays in the namespace in which it was opened. Source:
-/// rtnetlink(7), the multicast groups of `linux/rtnetlink.h` and `linux/xfrm.h`.
+/// Does not report the details of a change. The netlink socket stays in the namespace in which the socket was
+/// opened. Source: rtnetlink(7), the multicast groups of `linux/rtnetlink.h` and `linux/xfrm.h`.
 public final class KernelNotifications implements Closeable {
     private static final int NETLINK_ROUTE = 0;
     private static final int RTMGRP_LINK = 1;
@@ -20,7 +21,7 @@ public final class KernelNotifications implements Closeable {
     private static final int NETLINK_XFRM = 6;
     private static final int XFRMGRP_SA = 4;
     private static final int XFRMGRP_POLICY = 8;
-    /// The kernel truncates longer notifications.
+    /// The size of the receive buffer. The kernel truncates longer notifications, whose content is not needed.
     private static final int RECEIVE_BYTES = 16;
 
     private final int descriptor;
@@ -56,7 +57,8 @@ public final class KernelNotifications implements Closeable {
         return new KernelNotifications(descriptor);
     }
 
-    /// Whether anything changed since the last call. Returns at once.
+    /// Drains the pending notifications, and returns whether anything has changed since the last call. Does not
+    /// block.
     public synchronized boolean hasChanged() throws IOException {
         boolean hasChanged = false;
         try (Arena arena = Arena.ofConfined()) {
@@ -70,6 +72,8 @@ public final class KernelNotifications implements Closeable {
         return hasChanged;
     }
 
+    /// Consumes one notification, and returns false if none was pending. A buffer overflow counts as a
+    /// notification.
     private boolean receive(MemorySegment memory) throws IOException {
         try {
             return Sockets.receiveNow(descriptor, memory) >= 0;

@@ -2,27 +2,31 @@ package io.panal.kernel.system;
 
 import java.util.Optional;
 
-/// A version of Linux, and what Panal knows about it. `docs/reference/kernels.md` lists the features by version.
+/// A Linux kernel version, with checks for the features that Panal needs. `docs/reference/kernels.md` lists the
+/// features by version.
 ///
-/// @param release in the form of `uname -r`, such as `6.1.0-47-amd64`; only its first two numbers count
+/// @param release the version in the form of `uname -r`, such as `6.1.0-47-amd64`; only the first two numbers
+///     count
 public record KernelVersion(String release) {
-    /// Older kernels ignore the mount flag `nosymfollow`, which keeps backups and moves inside their volume.
+    /// The oldest kernel on which the daemon runs. Older kernels ignore the mount flag `nosymfollow`, which
+    /// confines backups and moves to a volume.
     private static final String OLDEST_SUPPORTED = "5.10";
-    /// The oldest kernel of `./test kernels`.
+    /// The oldest kernel that the test suite `./test kernels` covers.
     private static final String OLDEST_TESTED = "6.1";
 
+    /// Returns the version of the running kernel.
     public static KernelVersion ofHost() {
         return new KernelVersion(System.getProperty("os.version"));
     }
 
-    /// Returns why the daemon cannot run on this kernel; empty if it can.
+    /// Returns an error message if this kernel is too old for the daemon; otherwise empty.
     public Optional<String> findRefusal() {
         return isAtLeast(OLDEST_SUPPORTED)
                 ? Optional.empty()
                 : Optional.of("Linux %s is too old: Panal needs %s or later".formatted(release, OLDEST_SUPPORTED));
     }
 
-    /// Returns a warning if this kernel is older than all that Panal is tested on.
+    /// Returns a warning if this kernel is older than every kernel that Panal is tested on.
     public Optional<String> findWarning() {
         return isAtLeast(OLDEST_TESTED)
                 ? Optional.empty()
@@ -36,7 +40,7 @@ public record KernelVersion(String release) {
         return isAtLeast("5.12");
     }
 
-    /// Returns whether this kernel has a version, such as `4.8`, or a later one.
+    /// Returns whether this kernel is the same as or newer than a version such as `4.8`.
     public boolean isAtLeast(String version) {
         return toNumber(release) >= toNumber(version);
     }

@@ -9,8 +9,10 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// Threads without which the daemon would look well, and not be. If one of them throws, the daemon ends, and its
-/// supervisor starts the next one. The thread of one request, one connection or one container is not among them.
+/// Creates the daemon's critical long-running threads, without which the daemon would appear healthy but not work.
+///
+/// If such a thread throws, the daemon exits, and the supervisor restarts the daemon. Threads for a single
+/// request, connection or container do not belong here.
 public final class LastingThreads {
     private static final System.Logger LOG = System.getLogger(LastingThreads.class.getName());
 
@@ -18,22 +20,26 @@ public final class LastingThreads {
 
     private LastingThreads() {}
 
-    /// Until this is called, a failure is only logged.
+    /// Sets the callback that terminates the daemon when a critical thread fails. Without a callback, a failure is
+    /// only logged.
     ///
-    /// @param handler receives the reason; must not block
+    /// @param handler a callback that receives the reason and must not block
     public static void setFatalErrorHandler(Consumer<String> handler) {
         fatalErrorHandler = handler;
     }
 
+    /// Returns a builder for a virtual thread whose uncaught exception terminates the daemon.
     public static Thread.Builder virtual(String name) {
         return Thread.ofVirtual().name(name).uncaughtExceptionHandler(LastingThreads::onUncaughtException);
     }
 
+    /// Returns a builder for a background platform thread whose uncaught exception terminates the daemon.
     public static Thread.Builder platform(String name) {
         return Thread.ofPlatform().name(name).daemon().uncaughtExceptionHandler(LastingThreads::onUncaughtException);
     }
 
-    /// For the work of a scheduled executor, which would keep the failure in a future that nobody reads.
+    /// Wraps a task of a scheduled executor, so that an exception terminates the daemon. The executor would
+    /// otherwise hide the failure in a future that nobody reads.
     public static Runnable withFatalErrorHandling(Runnable work) {
         return () -> {
             try {
@@ -53,7 +59,8 @@ public final class LastingThreads {
         }
     }
 
-    /// Whether the thread's owner has ended it, as when the node leaves its swarm.
+    /// Returns whether an exception only means that the thread was stopped deliberately, as when the node leaves
+    /// the swarm.
     private static boolean isCausedByShutdown(Throwable thrown) {
         return thrown instanceof RejectedExecutionException
                 || thrown instanceof InterruptedException

@@ -17,7 +17,8 @@ public final class LibcMemory {
 
     private LibcMemory() {}
 
-    /// Releases all free pages of libc's heap. C libraries without `malloc_trim` release them by themselves.
+    /// Releases all free pages of libc's heap to the kernel. Does nothing with a C library that lacks
+    /// `malloc_trim`, which releases free pages automatically.
     public static void trim() {
         if (TRIM.isPresent()) {
             try {

@@ -8,14 +8,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 
-/// A file system on a loop device, which can be shut down as if its disk had lost power.
+/// Shuts down a file system on a loop device, to simulate a power failure of the disk.
 ///
-/// The same ioctl on the host's own disk would stop the host. So an instance exists only for a descriptor whose
-/// device has been verified, and the ioctl uses that very descriptor.
+/// The same ioctl on the host's own disk would stop the host. An instance therefore exists only for a descriptor
+/// whose device has been verified, and the ioctl uses exactly that descriptor.
 public final class LoopFileSystem implements Closeable {
     private static final long LOOP_MAJOR = 7;
 
-    /// ext4 (since Linux 4.11) and XFS share this request and its flag. Source: ioctl_xfs_goingdown(2).
+    /// The ioctl that shuts a file system down. ext4 (since Linux 4.11) and XFS share the request and the flag.
+    /// Source: ioctl_xfs_goingdown(2).
     private static final long FS_IOC_SHUTDOWN = 0x8004587DL;
 
     private static final int NOLOGFLUSH = 2;
@@ -47,7 +48,8 @@ public final class LoopFileSystem implements Closeable {
         }
     }
 
-    /// Discards all data and metadata that were not flushed. Each access then fails until the next mount.
+    /// Shuts the file system down, and discards all data and metadata that were not fsynced. Each access then
+    /// fails until the next mount.
     public void shutDown() throws KernelException {
         var flags = ByteBuffer.allocate(Integer.BYTES).order(ByteOrder.nativeOrder());
         directory.ioctl("shut down the file system", FS_IOC_SHUTDOWN, flags.putInt(0, NOLOGFLUSH));

@@ -8,12 +8,13 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-/// Finds out whether the file system behind a user's path answers, and limits the wait for a mount.
+/// Checks with a timeout whether the file system behind a user's path responds, and limits the wait for a mount.
 ///
-/// A call on NFS or FUSE waits for its server without limit, and holds the carrier of a virtual thread meanwhile.
-/// So each path is asked on a platform thread, and a silent path keeps only that one, however often it is asked.
+/// A call on NFS or FUSE can wait indefinitely for the server, and pins the carrier of a virtual thread meanwhile.
+/// Each path is therefore probed on a platform thread, and an unresponsive path occupies only one thread, however
+/// often the path is probed.
 public final class MountProbes {
-    /// Enough for an automatic mount, or a disk that must spin up.
+    /// The longest wait for a probe or a mount, which is enough for an automount or a disk that must spin up.
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private static final Map<Path, BlockingCall> PENDING_PROBES = new ConcurrentHashMap<>();
@@ -21,29 +22,31 @@ public final class MountProbes {
 
     private MountProbes() {}
 
-    /// Returns when the path's file system has answered, even with an error.
+    /// Blocks until the path's file system has responded, even with an error.
     ///
-    /// @throws IOException once it has been silent for 20 seconds
+    /// @throws IOException if the file system has not responded for 20 seconds
     public static void requireResponsive(Path path) throws IOException {
-        // The kernel may answer stat(2) from its cache, but not statfs(2).
+        // The kernel may serve stat(2) from a cache, but not statfs(2).
         runOrJoin(PENDING_PROBES, path, () -> {
             long _ = path.toFile().getTotalSpace();
         });
     }
 
-    /// Runs the work that mounts `target`, or waits for the work that already does so.
+    /// Runs the operation that mounts `target` with a timeout, or waits for an operation that is already mounting
+    /// `target`.
     ///
-    /// @throws IOException if the work fails, or has taken 20 seconds; it then goes on, and may still succeed
+    /// @throws IOException if the operation fails or has taken 20 seconds; after a timeout the operation
+    ///     continues, and may still succeed
     public static void mount(Path target, BlockingCall.BlockingOperation work) throws IOException {
         runOrJoin(PENDING_MOUNTS, target, work);
     }
 
-    /// Returns whether a file system may still appear at `target`.
+    /// Returns whether a mount of `target` is still in progress, possibly after a timeout.
     public static boolean isMounting(Path target) {
         return PENDING_MOUNTS.containsKey(target);
     }
 
-    /// Returns the paths whose probe or mount began at least so long ago, and has not ended; sorted.
+    /// Returns the sorted paths whose probe or mount has been pending for at least `time`.
     public static List<Path> unresponsivePaths(Duration time) {
         return Stream.concat(PENDING_PROBES.entrySet().stream(), PENDING_MOUNTS.entrySet().stream())
                 .filter(pending -> pending.getValue().age().compareTo(time) >= 0)

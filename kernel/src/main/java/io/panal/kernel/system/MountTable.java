@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// This process's mounts at one moment, from `mountinfo` in proc(5). Reading it asks no file system.
+/// A snapshot of a process's mounts, from `mountinfo` in proc(5). Reading the table accesses none of the mounted
+/// file systems.
 public record MountTable(List<Mount> mounts) {
     private static final Path FILE = Path.of("/proc/self/mountinfo");
 
@@ -16,13 +17,18 @@ public record MountTable(List<Mount> mounts) {
         mounts = List.copyOf(mounts);
     }
 
+    /// One entry of the mount table.
+    ///
+    /// @param mountPoint the path at which the file system is mounted
     /// @param type the type of the file system, such as `ext4` or `fuse.rclone`
-    /// @param isShared whether new mounts there also appear elsewhere
-    /// @param receivesPropagation whether new mounts elsewhere also appear there
-    /// @param device the number of the file system, such as `98:0`
-    /// @param root the directory of that file system which the mount shows
+    /// @param isShared whether new mounts below this mount propagate to other mounts (`shared:`)
+    /// @param receivesPropagation whether this mount is a slave that receives new mounts from elsewhere
+    ///     (`master:`)
+    /// @param device the device number of the file system, such as `98:0`
+    /// @param root the directory of the file system that appears at the mount point
     public record Mount(Path mountPoint, String type, boolean isShared, boolean receivesPropagation, String device, Path root) {
-        /// Reads a line such as `36 35 98:0 /root /place options [shared:1] [master:2] - type source options`.
+        /// Parses a line of `mountinfo`, such as `36 35 98:0 /root /place options [shared:1] [master:2] - type
+        /// source options`.
         static Mount parse(String line) {
             String[] fields = line.split(" ", -1);
             List<String> marks = Stream.of(fields)
@@ -46,11 +52,14 @@ public record MountTable(List<Mount> mounts) {
         }
     }
 
+    /// Reads this process's current mounts from `/proc/self/mountinfo`.
     public static MountTable read() throws IOException {
         return read(FILE);
     }
 
-    /// @param file the `mountinfo` of any process
+    /// Reads the mount table of any process.
+    ///
+    /// @param file the process's `mountinfo` file
     public static MountTable read(Path file) throws IOException {
         String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
         return new MountTable(Stream.of(text.split("\n"))
@@ -59,9 +68,9 @@ public record MountTable(List<Mount> mounts) {
                 .toList());
     }
 
-    /// The mount on which a path lies. The last mount at a place hides the earlier ones.
+    /// Returns the mount that contains a path. The last mount at a mount point hides earlier mounts.
     ///
-    /// @param path absolute, and without links
+    /// @param path an absolute path without symlinks
     public Optional<Mount> findMountOf(Path path) {
         return mounts.stream()
                 .filter(mount -> path.startsWith(mount.mountPoint()))

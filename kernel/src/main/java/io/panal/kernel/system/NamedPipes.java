@@ -12,7 +12,7 @@ import java.nio.file.Path;
 
 /// Creates, opens, reads and writes named pipes without blocking the thread.
 public final class NamedPipes {
-    /// The result of [#read] if the pipe is empty, and of [#write] if it is full.
+    /// The result of [#read] for an empty pipe, and of [#write] for a full pipe.
     public static final int WOULD_BLOCK = -1;
 
     private static final int O_RDONLY = 0;
@@ -39,7 +39,7 @@ public final class NamedPipes {
 
     private NamedPipes() {}
 
-    /// Creates a named pipe with mode 0600, unless it exists.
+    /// Creates a named pipe with mode 0600, unless the path already exists.
     public static void make(Path path) throws KernelException {
         int result = Bindings.attempt(
                 (arena, state) -> (int) MKFIFO.invokeExact(state, arena.allocateFrom(path.toString()), 0600));
@@ -48,17 +48,18 @@ public final class NamedPipes {
         }
     }
 
-    /// Opens a pipe for reading. Reads return the end of input when every writer has closed it.
+    /// Opens a named pipe for non-blocking reads. Reads report the end of input when all writers have closed the
+    /// pipe.
     ///
-    /// @return a descriptor that the caller closes
+    /// @return a descriptor that the caller must close
     public static int openForReading(Path path) throws KernelException {
         return open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
     }
 
-    /// Opens a pipe for writing. It is also opened for reading, because the kernel refuses a writer without a
-    /// reader.
+    /// Opens a named pipe for non-blocking writes. Uses `O_RDWR`, because the kernel rejects a writer while the
+    /// pipe has no reader.
     ///
-    /// @return a descriptor that the caller closes
+    /// @return a descriptor that the caller must close
     public static int openForWriting(Path path) throws KernelException {
         return open(path, O_RDWR | O_NONBLOCK | O_CLOEXEC);
     }
@@ -68,7 +69,7 @@ public final class NamedPipes {
                 (int) OPEN.invokeExact(state, arena.allocateFrom(path.toString()), flags, 0));
     }
 
-    /// Reads the available bytes.
+    /// Reads the available bytes from a pipe, without blocking.
     ///
     /// @return the number of bytes, 0 at the end of input, or [#WOULD_BLOCK]
     public static int read(int descriptor, MemorySegment buffer) throws KernelException {
@@ -92,14 +93,14 @@ public final class NamedPipes {
         return moved == -KernelException.EAGAIN ? WOULD_BLOCK : Bindings.requireSuccess(name, moved);
     }
 
-    /// Lets a pipe hold more than its usual 64 KiB.
+    /// Raises a pipe's capacity above the default of 64 KiB.
     ///
-    /// @return false if the kernel refuses, as it does for a user whose pipes are too large together
+    /// @return false if the kernel refuses, as when the user's pipes are too large in total
     public static boolean enlarge(int descriptor, int bytes) {
         return Bindings.attempt((_, state) -> (int) FCNTL.invokeExact(state, descriptor, F_SETPIPE_SZ, bytes)) >= 0;
     }
 
-    /// The number of unread bytes in the pipe.
+    /// Returns the number of unread bytes in a pipe.
     public static int unread(int descriptor) throws KernelException {
         try (var arena = Arena.ofConfined()) {
             var count = arena.allocate(JAVA_INT);
@@ -108,12 +109,14 @@ public final class NamedPipes {
         }
     }
 
-    /// ioctl(2) of any descriptor.
+    /// Calls ioctl(2) on any descriptor.
+    ///
+    /// @param description the description of the call in the exception's message
     static void ioctl(String description, int descriptor, long request, MemorySegment argument) throws KernelException {
         Bindings.call(description, (_, state) -> (int) IOCTL.invokeExact(state, descriptor, request, argument));
     }
 
-    /// Closes a descriptor. The kernel frees it even if it reports an error, so errors are ignored.
+    /// Closes a descriptor, and ignores errors, because the kernel frees the descriptor in any case.
     public static void close(int descriptor) {
         Bindings.attempt((_, state) -> (int) CLOSE.invokeExact(state, descriptor));
     }

@@ -12,10 +12,11 @@ import java.util.HexFormat;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Asks a link which hosts have an IPv6 address, even if this host has it too. Not for concurrent use.
+/// Finds the other hosts on a link that have an IPv6 address, even if this host has the address too. Not
+/// thread-safe.
 ///
-/// Unlike duplicate address detection it gets unicast responses, which change no other host's neighbour cache.
-/// Source: RFC 4861, sections 4.3 and 4.4; ipv6(7).
+/// Unlike duplicate address detection, the solicitation gets unicast responses, which change no other host's
+/// neighbour cache. Source: RFC 4861, sections 4.3 and 4.4; ipv6(7).
 public final class NeighbourSolicitation implements Closeable {
     private static final int IPV6 = 41;
     private static final int ICMPV6 = 58;
@@ -39,8 +40,10 @@ public final class NeighbourSolicitation implements Closeable {
         this.target = target;
     }
 
-    /// Sends one solicitation in the calling thread's namespace.
+    /// Sends one neighbour solicitation for `target` in the calling thread's namespace; [#readMacs] reads the
+    /// responses later.
     ///
+    /// @param link the interface's index
     /// @param mac the six bytes of the interface's MAC
     public static NeighbourSolicitation send(InetAddress target, int link, byte[] mac) throws IOException {
         byte[] group = InetAddress.ofLiteral("ff02::1:ff00:0").getAddress();

@@ -5,31 +5,34 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/// A network namespace, named by a file that keeps it alive.
+/// Runs code inside a Linux network namespace, which a file identifies and keeps alive.
 ///
-/// Work inside it runs on a platform thread that ends afterwards, so that no other code runs in the wrong namespace.
-/// Sockets opened by the work stay in the namespace. So would a thread, also the carrier of a virtual thread that it
-/// wakes; therefore the work can start neither threads nor programs.
+/// The code runs on a platform thread that ends afterwards, so that no other code runs in the wrong namespace.
+/// Sockets that the code opens stay in the namespace. A new thread would stay there too, including a carrier that
+/// is started for a woken virtual thread; the code is therefore prevented from starting threads and programs.
 ///
 /// @param path a bind mount of the namespace, or a file below `/proc`
 public record NetworkNamespace(Path path) {
     private static final Path PROCESS_NAMESPACE = Path.of("/proc/self/ns/net");
     private static final Path THREAD_NAMESPACE = Path.of("/proc/thread-self/ns/net");
 
-    /// Work to do inside a namespace.
+    /// An operation to run inside a network namespace.
     @FunctionalInterface
     public interface NamespaceAction<T> {
+        /// Performs the operation inside the namespace, and returns the result. Must not start threads or
+        /// programs.
         T run() throws IOException;
     }
 
-    /// The network namespace of this process.
+    /// Returns the network namespace in which this process runs.
     public static NetworkNamespace ofProcess() {
         return new NetworkNamespace(PROCESS_NAMESPACE);
     }
 
-    /// Reserves this process's network namespace for a purpose, until the descriptor is closed.
+    /// Takes a named lock that is exclusive within this process's network namespace, by binding an abstract unix
+    /// socket. Closing the descriptor releases the lock.
     ///
-    /// @return empty if another process has reserved it for the same purpose
+    /// @return empty if another process holds the lock for the same purpose
     public static Optional<OpenDescriptor> reserve(String purpose) throws IOException {
         try {
             return Optional.of(new OpenDescriptor(Sockets.bindAbstractName(purpose)));
@@ -41,7 +44,8 @@ public record NetworkNamespace(Path path) {
         }
     }
 
-    /// Creates a namespace that exists until [#remove], and does work inside it. `path` becomes its bind mount.
+    /// Creates a network namespace that is bind-mounted at `path` and exists until [#remove], and runs `work`
+    /// inside.
     ///
     /// If the work fails, the namespace is removed. The directory of `path` must exist.
     public static <T> T create(Path path, NamespaceAction<T> work) throws IOException {
@@ -59,7 +63,7 @@ public record NetworkNamespace(Path path) {
         });
     }
 
-    /// Does work in a new namespace, which ends with the work.
+    /// Runs `work` in a new network namespace, which is discarded afterwards.
     public static <T> T inTemporary(NamespaceAction<T> work) throws IOException {
         return SingleUseThread.run(() -> {
             SystemCalls.forbidNewThreads();
@@ -68,7 +72,8 @@ public record NetworkNamespace(Path path) {
         });
     }
 
-    /// Does work inside the namespace.
+    /// Runs `work` inside this network namespace, and returns the result. Uses a separate thread, except for the
+    /// process's own namespace.
     public <T> T enter(NamespaceAction<T> work) throws IOException {
         if (path.equals(PROCESS_NAMESPACE)) {
             return work.run();
@@ -82,18 +87,19 @@ public record NetworkNamespace(Path path) {
         });
     }
 
-    /// Whether the namespace's file exists.
+    /// Returns whether the file that identifies this namespace exists.
     public boolean exists() {
         return Files.exists(path);
     }
 
-    /// Opens the namespace, so that a netlink message can refer to it. The caller closes the descriptor.
+    /// Opens the namespace's file, so that a netlink message can refer to the namespace. The caller must close the
+    /// descriptor.
     public OpenDescriptor open() throws IOException {
         return OpenDescriptor.of(path);
     }
 
-    /// Removes the namespace's file. The kernel removes the namespace with its last process and socket. Safe to
-    /// repeat.
+    /// Unmounts and deletes the namespace's file. The kernel destroys the namespace when the last process and
+    /// socket are gone. Idempotent.
     public void remove() throws IOException {
         try {
             SystemCalls.unmount(path);

@@ -12,9 +12,9 @@ import java.lang.invoke.MethodHandle;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
-/// A regular file or a directory, opened through its [FileHandle], with the calls that Java's channels lack.
+/// A regular file or a directory, opened through a [FileHandle], with system calls that Java's channels lack.
 ///
-/// The calls block the thread that carries a virtual one, so long work belongs on a platform thread.
+/// The calls pin the carrier of a virtual thread, so long operations belong on a platform thread.
 public final class OpenFile implements Closeable {
     private static final long O_RDWR = 2;
     private static final long O_NOATIME = 0x40000;
@@ -37,7 +37,7 @@ public final class OpenFile implements Closeable {
 
     private final int descriptor;
 
-    /// The kinds of file system that Panal treats in a way of their own.
+    /// The file system types for which Panal has specific handling.
     public enum FileSystem {
         EXT4,
         XFS,
@@ -49,24 +49,24 @@ public final class OpenFile implements Closeable {
         this.descriptor = descriptor;
     }
 
-    /// Reading leaves the time of the last access as it is.
+    /// Opens a regular file or a directory read-only, without updating the access time (`O_NOATIME`).
     public static OpenFile openForReading(FileHandle file) throws IOException {
         return new OpenFile(file.reopen(O_NOATIME));
     }
 
-    /// Opens for reading and writing.
+    /// Opens a regular file for reading and writing, without updating the access time.
     public static OpenFile openForWriting(FileHandle file) throws IOException {
         return new OpenFile(file.reopen(O_RDWR | O_NOATIME));
     }
 
-    /// Opens a directory whose path no stranger controls.
+    /// Opens a directory by a trusted path, which no container or user controls.
     public static OpenFile directory(Path path) throws IOException {
         try (FileHandle directory = FileHandle.resolveInRoot(path, ".")) {
             return new OpenFile(directory.reopen(0));
         }
     }
 
-    /// Fills native memory, unless the file ends before.
+    /// Reads from `position` until the native memory is full or the file ends.
     ///
     /// @return the number of bytes read
     public int read(MemorySegment into, long position) throws KernelException {
@@ -77,14 +77,15 @@ public final class OpenFile implements Closeable {
         return done;
     }
 
-    /// Writes all of a piece of native memory.
+    /// Writes a whole segment of native memory to the file at `position`.
     public void write(MemorySegment from, long position) throws KernelException {
         for (long done = 0; done < from.byteSize(); ) {
             done += call("write", WRITE_AT, from.address() + done, from.byteSize() - done, position + done);
         }
     }
 
-    /// The first position from `position` on that is not in a hole; `Long.MAX_VALUE` if there is none.
+    /// Returns the first offset at or after `position` that is not in a hole of a sparse file; `Long.MAX_VALUE` if
+    /// no data follows.
     public long nextData(long position) throws KernelException {
         long[] found = {0};
         int error = Bindings.attempt((_, state) -> {
@@ -98,31 +99,34 @@ public final class OpenFile implements Closeable {
         return found[0];
     }
 
+    /// Truncates or extends the file to a size, with ftruncate(2).
     public void resize(long bytes) throws KernelException {
         call("resize", RESIZE, bytes, 0, 0);
     }
 
-    /// Replaces a range with a hole; the size stays.
+    /// Deallocates a byte range, which then reads as zeros. The file's size stays the same.
     public void punchHole(long position, long bytes) throws KernelException {
         call("punch a hole", ALLOCATE, PUNCH_HOLE_KEEP_SIZE, position, bytes);
     }
 
-    /// Starts to write changed pages to the disk, and does not wait.
+    /// Starts writing the file's dirty pages to the disk, without waiting.
     public void beginWriteBack() throws KernelException {
         call("write back", WRITE_BACK, 0, 0, SYNC_FILE_RANGE_WRITE);
     }
 
-    /// Writes changed pages to the disk. The kernel then notices the next write to each page through `mmap`.
+    /// Writes the file's dirty pages to the disk, and waits. The kernel then notices the next write to each page
+    /// through `mmap`.
     public void writeBack() throws KernelException {
         call("write back", WRITE_BACK, 0, 0, SYNC_FILE_RANGE_WRITE_AND_WAIT);
     }
 
-    /// Makes all files of this file's file system survive a power failure.
+    /// Flushes the whole file system that contains this file with syncfs(2), so that all files survive a power
+    /// failure.
     public void syncFileSystem() throws KernelException {
         call("syncfs", SYNC_ALL, 0, 0, 0);
     }
 
-    /// Creates an empty file or directory in this directory, for its owner only.
+    /// Creates an empty file (mode 0600) or directory (mode 0700) in this directory.
     public void create(byte[] name, boolean isDirectory) throws KernelException {
         try (Arena arena = Arena.ofConfined()) {
             long text = FileHandle.toCString(arena, name);
@@ -130,6 +134,7 @@ public final class OpenFile implements Closeable {
         }
     }
 
+    /// Returns the type of the file system that contains this file.
     public FileSystem fileSystem() throws KernelException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment statfs = arena.allocate(256, 8);
@@ -144,9 +149,10 @@ public final class OpenFile implements Closeable {
         }
     }
 
-    /// Calls ioctl(2).
+    /// Calls ioctl(2) on this file.
     ///
-    /// @param argument the kernel may change it
+    /// @param description the description of the call in the exception's message
+    /// @param argument the request's structure, which receives the kernel's changes
     void ioctl(String description, long request, ByteBuffer argument) throws KernelException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment memory =
@@ -165,7 +171,8 @@ public final class OpenFile implements Closeable {
         SystemCalls.close(descriptor);
     }
 
-    /// One shape serves all, as in [FileHandle].
+    /// Binds a libc function with one generic signature of four integer arguments, for the same reason as in
+    /// [FileHandle].
     private static MethodHandle bind(String name) {
         return Bindings.bindVariadic(
                 name, FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG), 1);

@@ -5,14 +5,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
-/// The limit of open files and sockets of this process.
+/// Reads this process's limit of open files and sockets.
 public final class OpenFileLimit {
     private static final Path LIMITS = Path.of("/proc/self/limits");
     private static final String OPEN_FILES_ROW = "Max open files";
 
     private OpenFileLimit() {}
 
-    /// The current limit (`RLIMIT_NOFILE`). The JVM has raised it to the maximum at its start.
+    /// Returns the current limit of open descriptors (`RLIMIT_NOFILE`), or `Long.MAX_VALUE` if unlimited. The JVM
+    /// raises the limit to the maximum at startup.
     public static long read() throws IOException {
         try (Stream<String> rows = Files.lines(LIMITS)) {
             return rows.filter(row -> row.startsWith(OPEN_FILES_ROW))

@@ -9,11 +9,13 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/// Asks several parties at the same time.
+/// Sends a query to several parties concurrently, with one common timeout.
 public final class ParallelQueries {
     private ParallelQueries() {}
 
-    /// @return the responses in the order of the parties; late ones are cancelled and not awaited
+    /// Runs a query for each party on a separate virtual thread, and waits at most `timeout`.
+    ///
+    /// @return the futures in the order of the parties; late queries are cancelled and not awaited
     public static <P, R> List<Future<R>> queryAll(List<P> parties, Function<P, Callable<R>> query, Duration timeout)
             throws InterruptedException {
         ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();

@@ -13,12 +13,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// Finds the programs that use ports. Source: proc(5), `/proc/net/tcp`.
+/// Finds the processes that listen on TCP and UDP ports. Source: proc(5), `/proc/net/tcp`.
 ///
 /// @param processes the directory `/proc`
 /// @param tables the directory with the files `tcp`, `tcp6`, `udp` and `udp6` of a network namespace
 public record PortOwners(Path processes, Path tables) {
-    /// For the network namespace of the calling thread.
+    /// Looks up the ports of the calling thread's network namespace.
     public static final PortOwners HERE = new PortOwners(Path.of("/proc"), Path.of("/proc/thread-self/net"));
 
     private static final int LOCAL_ADDRESS_COLUMN = 1;
@@ -26,17 +26,21 @@ public record PortOwners(Path processes, Path tables) {
     private static final int INODE_COLUMN = 9;
     private static final String STATE_LISTEN = "0A";
 
-    /// Who has a socket.
+    /// The holder of a listening socket: a visible process, or an unidentified holder such as the kernel.
     public sealed interface Owner {
-        /// For messages, after "in use by".
+        /// Returns a phrase that names the owner, for messages after "in use by".
         String description();
 
-        /// Whether it is this process.
+        /// Returns whether the current process holds the socket.
         default boolean isSelf() {
             return this instanceof Program program
                     && program.id() == ProcessHandle.current().pid();
         }
 
+        /// A process that holds a listening socket.
+        ///
+        /// @param name the process's command name
+        /// @param id the PID
         record Program(String name, long id) implements Owner {
             @Override
             public String description() {
@@ -44,7 +48,7 @@ public record PortOwners(Path processes, Path tables) {
             }
         }
 
-        /// No visible process has the socket. Tunnels have such sockets in the kernel.
+        /// The owner of a socket that no visible process holds, such as the socket of a tunnel in the kernel.
         record Unseen(String protocol) implements Owner {
             @Override
             public String description() {
@@ -55,31 +59,32 @@ public record PortOwners(Path processes, Path tables) {
         }
     }
 
-    /// Who listens on a port, on any address; empty if nobody does.
+    /// Returns the owner of the socket that listens on a port, on any address; empty if the port is free.
     ///
-    /// @param protocol `tcp` or `udp`
+    /// @param protocol the protocol: `tcp` or `udp`
     public Optional<Owner> find(String protocol, int port) {
         Map<Integer, String> sockets = socketsByPort(protocol);
         sockets.keySet().retainAll(Set.of(port));
         return Optional.ofNullable(owners(protocol, sockets).get(port));
     }
 
-    /// Returns whether anybody listens on a port, without the search for its process.
+    /// Returns whether any socket listens on a port, without the costly search for the owning process.
     public boolean isUsed(String protocol, int port) {
         return socketsByPort(protocol).containsKey(port);
     }
 
-    /// As [#find], for a port that could not be opened; "another program" if it has become free meanwhile.
+    /// Names the owner of a port that could not be bound, for an error message; "another program" if the port has
+    /// become free meanwhile.
     public String describeOwner(String protocol, int port) {
         return find(protocol, port).map(Owner::description).orElse("another program");
     }
 
-    /// The owners of all ports in use, by ascending port.
+    /// Returns the owners of all listening ports of a protocol, sorted by port.
     public Map<Integer, Owner> all(String protocol) {
         return owners(protocol, socketsByPort(protocol));
     }
 
-    /// One socket of each port, as a process's file links to it.
+    /// Returns one listening socket for each port, in the form `socket:[INODE]` of the links in `/proc/PID/fd`.
     private Map<Integer, String> socketsByPort(String protocol) {
         Map<Integer, String> sockets = new HashMap<>();
         for (String family : List.of("", "6")) {
@@ -91,7 +96,8 @@ public record PortOwners(Path processes, Path tables) {
         return sockets;
     }
 
-    /// A kernel without IPv6 lacks two of the tables.
+    /// Reads the rows of listening sockets from a table such as `/proc/net/tcp`. Returns no rows for a missing
+    /// table, as in a kernel without IPv6.
     private static List<String[]> listeners(String protocol, Path table) {
         try (Stream<String> lines = Files.lines(table, StandardCharsets.ISO_8859_1)) {
             return lines.skip(1)
@@ -123,7 +129,8 @@ public record PortOwners(Path processes, Path tables) {
         return owners;
     }
 
-    /// Processes end and close files meanwhile, so this and the following methods return nothing after a failure.
+    /// Lists a directory of `/proc`. Returns an empty list after a failure, because processes exit and close files
+    /// during the scan.
     private static List<Path> listOrEmpty(Path directory) {
         try (Stream<Path> entries = Files.list(directory)) {
             return entries.toList();
@@ -140,7 +147,8 @@ public record PortOwners(Path processes, Path tables) {
         }
     }
 
-    /// A process chooses its name, so it may contain control characters.
+    /// Returns a process's name, or an empty string if the process has exited. Replaces unprintable characters
+    /// with `?`, because a process can choose any name.
     private static String processName(Path process) {
         try {
             return Files.readString(process.resolve("comm"), StandardCharsets.ISO_8859_1)

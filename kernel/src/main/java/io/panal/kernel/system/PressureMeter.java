@@ -11,11 +11,14 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
-/// Reads how long processes have waited for a processor, for memory and for disks. For one thread.
+/// Reads how long processes have waited for CPU, memory and disk I/O (pressure stall information, PSI). Not
+/// thread-safe.
 ///
-/// A group is an absolute path below the root; the empty one is this host, which may be a container itself.
-/// Sources: the kernel's `accounting/psi.rst`, `scheduler/sched-stats.rst` and `scheduler/sched-bwc.rst`.
+/// A cgroup is named by the absolute path below the cgroup root; the empty path means this host, which may itself
+/// be a container. Sources: the kernel's `accounting/psi.rst`, `scheduler/sched-stats.rst` and
+/// `scheduler/sched-bwc.rst`.
 public final class PressureMeter {
+    /// Limits the threads of one cgroup whose scheduler statistics are read.
     private static final int THREADS_MAX = 256;
 
     private final String cgroupRoot;
@@ -24,19 +27,22 @@ public final class PressureMeter {
     private final boolean hasRootCgroupPressure;
     private final CgroupMeter fileReader;
 
+    /// The resources for which the kernel reports pressure stall information.
     public enum Resource {
         CPU,
         MEMORY,
         IO;
 
+        /// Returns the kernel's name of the resource: `cpu`, `memory` or `io`.
         public String word() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
 
-    /// The state of all processors of the kernel.
+    /// A snapshot of the load on all CPUs of the kernel.
     ///
-    /// @param runnable the threads that run or wait to run at this moment
+    /// @param idleNanos the total idle and I/O wait time since boot
+    /// @param runnable the number of threads that are running or waiting to run at this moment
     public record CpuState(long idleNanos, long runnable) {}
 
     public PressureMeter() {
@@ -51,7 +57,8 @@ public final class PressureMeter {
         hasRootCgroupPressure = new File(pressureFile("", Resource.CPU)).exists();
     }
 
-    /// The nanoseconds in which some process of this host has waited; empty if the kernel does not count them.
+    /// Returns, for each resource, the total nanoseconds in which at least one process of this host was stalled;
+    /// empty if the kernel lacks PSI.
     public Map<Resource, Long> ofHost() {
         Map<Resource, Long> waited = new EnumMap<>(Resource.class);
         for (Resource resource : Resource.values()) {
@@ -60,9 +67,10 @@ public final class PressureMeter {
         return waited;
     }
 
-    /// The time in which some process of a group has waited, also at its own limit.
+    /// Returns the total time in which at least one process of a cgroup was stalled on a resource, including
+    /// stalls at the cgroup's own limit.
     ///
-    /// @return empty if the kernel does not count it
+    /// @return empty if the kernel does not count the time
     public OptionalLong waitedNanos(String cgroup, Resource resource) {
         try {
             String file =
@@ -73,8 +81,11 @@ public final class PressureMeter {
         }
     }
 
-    /// Stands in for [#waitedNanos] where the kernel has no such figures for groups: the time that the present
-    /// threads of one group have spent in the processors' queues, added up. It reads a file for each thread.
+    /// Returns the total time that a cgroup's current threads have waited in the CPUs' run queues; empty if the
+    /// cgroup is gone.
+    ///
+    /// Serves as the fallback for [#waitedNanos] on kernels without PSI for cgroups. Reads one file for each
+    /// thread, for at most 256 threads.
     public OptionalLong queuedNanos(String cgroup) {
         try (Stream<String> threads = Files.lines(
                 Path.of(isCgroupV2 ? cgroupRoot + cgroup + "/cgroup.threads" : cgroupRoot + "/cpu" + cgroup + "/tasks"))) {
@@ -95,7 +106,8 @@ public final class PressureMeter {
         }
     }
 
-    /// The length of all periods in which a group has used up its limit of processor time; zero without a limit.
+    /// Returns the total length of the scheduler periods in which a cgroup exhausted the CPU quota; zero without a
+    /// quota.
     public long throttledNanos(String cgroup) {
         String directory = cgroupRoot + (isCgroupV2 ? "" : "/cpu") + cgroup;
         try {
@@ -110,6 +122,7 @@ public final class PressureMeter {
         }
     }
 
+    /// Reads the CPUs' total idle time and the number of runnable threads from `/proc`.
     public CpuState readCpuState() throws IOException {
         long _ = fileReader.readNumber(procRoot + "/stat", "cpu ");
         // proc_stat(5): the columns idle and iowait.

@@ -9,26 +9,27 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Gives the daemon a higher priority for processors than its containers. Otherwise DNS, heartbeats and orders would
-/// wait for busy containers, and a leader without heartbeats would lose its leadership.
+/// Gives the daemon a higher CPU priority than containers. Otherwise DNS, heartbeats and the leader's orders would
+/// wait for busy containers, and a leader without heartbeats would lose the leadership.
 ///
-/// Threads and processes inherit the priority of the thread that starts them.
+/// Threads and processes inherit the priority of the starting thread.
 public final class Priority {
     private static final int RAISED_NICE = -10;
-    /// The OOM score adjustment, as in the units of Docker and of Panal's package.
+    /// The OOM score adjustment that protects the daemon, as in the systemd units of Docker and of Panal's
+    /// package.
     private static final int DAEMON_OOM_SCORE_ADJUSTMENT = -500;
 
     private static final Path OOM_SCORE = Path.of("/proc/self/oom_score_adj");
     private static final Path THREADS_DIRECTORY = Path.of("/proc/self/task");
     private static final int SESSION_FIELD = 3;
     private static final int NICE_FIELD = 16;
-    /// Kernels with SCHED_AUTOGROUP first divide processor time between sessions, and then by priority inside each
-    /// session.
+    /// The file that sets the nice value of this process's session. Kernels with SCHED_AUTOGROUP first divide CPU
+    /// time between sessions, and then by priority inside each session.
     private static final Path AUTOGROUP_FILE = Path.of("/proc/self/autogroup");
 
     private Priority() {}
 
-    /// Raises the priority of all threads of this process. Needs root.
+    /// Raises the CPU priority of all threads of this process to the nice value -10. Needs root.
     ///
     /// @throws IOException if the kernel refuses
     public static void raise() throws IOException {
@@ -51,20 +52,20 @@ public final class Priority {
         }
     }
 
-    /// The adjustment of this process, from -1000 to 1000; its children inherit it.
+    /// Returns this process's `oom_score_adj`, from -1000 to 1000, which child processes inherit.
     public static int oomScoreAdjustment() throws IOException {
         return Integer.parseInt(Files.readString(OOM_SCORE).strip());
     }
 
-    /// A service leads its own session. A daemon started from a shell does not, and must not raise the shell's
-    /// priority.
+    /// Returns whether this process leads its session, as a systemd service does. A daemon started from a shell
+    /// does not, and must not raise the shell's priority.
     private static boolean isSessionLeader() throws IOException {
         String process = Long.toString(ProcessHandle.current().pid());
         return readThreadStatFields()[SESSION_FIELD].equals(process);
     }
 
-    /// The fields of `/proc/thread-self/stat` after the thread's name, which is in parentheses and may contain
-    /// blanks.
+    /// Returns the fields of `/proc/thread-self/stat` after the thread's name, which is in parentheses and may
+    /// contain blanks.
     private static String[] readThreadStatFields() throws IOException {
         String status = Files.readString(Path.of("/proc/thread-self/stat"));
         return status.substring(status.lastIndexOf(')') + 2).split(" ", -1);
@@ -87,7 +88,8 @@ public final class Priority {
         }
     }
 
-    /// The beginning of a command line that gives the new process normal priority.
+    /// Returns the `nice` prefix for a command line that resets the new process to normal priority; empty if the
+    /// calling thread's priority is not raised.
     public static List<String> normalPriorityCommand() throws IOException {
         int nice = Integer.parseInt(readThreadStatFields()[NICE_FIELD]);
         return nice < 0 ? List.of("nice", "-n", Integer.toString(-nice)) : List.of();

@@ -5,30 +5,32 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/// Runs work that sees a directory as the root of the file system, so that no symbolic link can lead out of it.
+/// Runs an operation in a chroot, so that no symlink can lead out of a directory.
 ///
-/// The work runs on a separate thread in a mount namespace that ends with it. It cannot start threads, and should
-/// not wake virtual ones, which may then take 100 ms.
+/// The operation runs on a separate thread, in a mount namespace that ends with the thread. The operation cannot
+/// start threads, and should not wake virtual threads, which may then be delayed by 100 ms.
 public final class PrivateRoot {
     private static final long PRIVATE_RECURSIVE = 16384 | 262144;
     private static final long READ_ONLY = 1;
     private static final long BIND_RECURSIVE = 4096 | 16384;
     private static final long BIND_REMOUNT = 4096 | 32;
 
-    /// A mount that only the work sees.
+    /// A mount that is visible only inside the private root.
     ///
-    /// @param type   file system type, or `bind` for a bind mount of the host's files
-    /// @param target the path as the work sees it
-    /// @param data   options of the file system
+    /// @param type the file system type, or `bind` for a bind mount of the host's files
+    /// @param target the mount point inside the private root
+    /// @param data the options of the file system
     public record Mount(String type, String source, String target, boolean readOnly, String data) {}
 
-    /// Mounts file systems, for example with [HostMounts].
+    /// Sets up the mounts of a private root before the chroot, for example with [HostMounts].
     @FunctionalInterface
     public interface Mounting {
+        /// Mounts file systems in the private mount namespace, while the host's root is still visible.
         void run() throws IOException;
     }
 
-    /// Java cannot load classes under another root. Naming them here loads them before.
+    /// The classes that must be loaded in advance, because Java cannot load classes after a chroot. Listing a
+    /// class here loads the class.
     static final List<List<Class<?>>> PRELOADED_CLASSES = List.of(
             FileHandle.PRELOADED_CLASSES,
             FileTrees.PRELOADED_CLASSES,
@@ -36,7 +38,7 @@ public final class PrivateRoot {
 
     private PrivateRoot() {}
 
-    /// Loads and initializes classes with their nested classes, so that work under another root can use them.
+    /// Loads and initializes classes, including nested classes, so that the classes can be used after a chroot.
     public static void loadClasses(List<Class<?>> classes) {
         for (Class<?> outer : classes) {
             for (Class<?> member : outer.getNestMembers()) {
@@ -49,14 +51,19 @@ public final class PrivateRoot {
         }
     }
 
-    /// @param root   becomes the root
-    /// @param mounts created before, in this order
+    /// Runs an operation in a chroot with private mounts, and returns the result.
+    ///
+    /// @param root the directory that becomes the root
+    /// @param mounts the mounts to create below `root` beforehand, in order
     public static <T> T run(Path root, List<Mount> mounts, NetworkNamespace.NamespaceAction<T> work) throws IOException {
         return runAfterMounting(() -> mount(root, mounts), root, work);
     }
 
-    /// @param mounting runs first, with the host's root; only the work sees what it mounts
-    /// @param root     becomes the root
+    /// Sets up private mounts with a callback, and then runs an operation in a chroot.
+    ///
+    /// @param mounting a callback that runs first, with the host's root; the mounts are visible only to the
+    ///     operation
+    /// @param root the directory that becomes the root
     public static <T> T runAfterMounting(Mounting mounting, Path root, NetworkNamespace.NamespaceAction<T> work) throws IOException {
         return withPrivateMounts(() -> {
             mounting.run();
@@ -65,7 +72,8 @@ public final class PrivateRoot {
         });
     }
 
-    /// Runs work that keeps the host's root. Nobody else sees what it mounts, and its mounts end with it.
+    /// Runs an operation in a private mount namespace, without a chroot. The operation's mounts are invisible to
+    /// others, and disappear afterwards.
     public static <T> T withPrivateMounts(NetworkNamespace.NamespaceAction<T> work) throws IOException {
         return SingleUseThread.run(() -> {
             SystemCalls.forbidNewThreads();
@@ -75,7 +83,8 @@ public final class PrivateRoot {
         });
     }
 
-    /// Mounts on handles, because a container may put a link in the place of a target that is inside a volume.
+    /// Creates the mounts below `root`. Mounts onto file handles instead of paths, because a container could
+    /// replace a target inside a volume with a symlink.
     private static void mount(Path root, List<Mount> mounts) throws IOException {
         for (Mount mount : mounts) {
             long flags = (mount.readOnly() ? READ_ONLY : 0) | (mount.type().equals("bind") ? BIND_RECURSIVE : 0);
@@ -91,9 +100,10 @@ public final class PrivateRoot {
         }
     }
 
-    /// Runs work that sees the file system of another process, even if that process ends meanwhile.
+    /// Runs an operation in a copy of another process's mount namespace, which stays valid even if that process
+    /// exits meanwhile.
     ///
-    /// @return empty if the process has already ended
+    /// @return empty if the process has already exited
     public static <T> Optional<T> ofProcess(int pid, NetworkNamespace.NamespaceAction<T> work) throws IOException {
         return SingleUseThread.run(() -> {
             SystemCalls.forbidNewThreads();

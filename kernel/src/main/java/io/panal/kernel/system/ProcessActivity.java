@@ -6,20 +6,22 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.Stream;
 
-/// What a process has done so far, in steps so large that an idle process stays the same for minutes.
+/// A process's total CPU time and disk I/O, rounded so coarsely that the value of an idle process stays equal for
+/// minutes.
 ///
-/// @param cpuSteps processor time in quarters of a second
-/// @param diskSteps bytes read from and written to disks, in MiB
+/// @param cpuSteps the CPU time in quarters of a second
+/// @param diskSteps the bytes read from and written to disks, in MiB
 public record ProcessActivity(long cpuSteps, long diskSteps) {
     private static final Duration CPU_STEP = Duration.ofMillis(250);
 
-    /// @return zeros for a process that has ended
+    /// Measures a process's CPU time and disk I/O so far; zeros for a process that has exited.
     public static ProcessActivity of(ProcessHandle process) {
         Duration cpu = process.info().totalCpuDuration().orElse(Duration.ZERO);
         return new ProcessActivity(cpu.dividedBy(CPU_STEP), diskBytes(process.pid()) >> 20);
     }
 
-    /// Source: proc_pid_io(5). A kernel without this accounting has no such file.
+    /// Returns the bytes that a process has read from and written to disks; zero if the process has exited or the
+    /// kernel lacks I/O accounting. Source: proc_pid_io(5).
     private static long diskBytes(long pid) {
         try {
             return Stream.of(Files.readString(Path.of("/proc/%d/io".formatted(pid)))

@@ -2,17 +2,17 @@ package io.panal.kernel.system;
 
 import java.lang.reflect.Proxy;
 
-/// Handles signals to this process, for which Java has no supported interface.
+/// Installs handlers for POSIX signals to this process, for which Java has no supported API.
 ///
-/// `sun.misc.Signal` exists in every Java 25 (module `jdk.unsupported`). It is called by reflection, because the
-/// compiler warns about direct uses.
+/// `sun.misc.Signal` exists in every Java 25 (module `jdk.unsupported`). The class is called by reflection,
+/// because the compiler warns about direct uses.
 public final class ProcessSignals {
     private ProcessSignals() {}
 
     /// Replaces the handler of a signal.
     ///
-    /// @param name such as `HUP`
-    /// @param action runs on a new thread at each signal
+    /// @param name the signal's name without `SIG`, such as `HUP`
+    /// @param action a callback that runs on a new thread for each signal
     public static void on(String name, Runnable action) {
         try {
             Class<?> signal = Class.forName("sun.misc.Signal");

@@ -6,15 +6,17 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/// What the kernel says about a process. Source: proc_pid_stat(5).
+/// A snapshot of a process's state. Source: proc_pid_stat(5).
 ///
-/// @param isHeld whether it is stopped, frozen, or in a call that nothing interrupts
-/// @param hasEnded whether all its threads have exited, and it only waits to be reaped
+/// @param parent the parent's PID
+/// @param isHeld whether the process is stopped, frozen, or in uninterruptible sleep
+/// @param hasEnded whether all threads have exited, so that the process only waits to be reaped
 public record ProcessStatus(int pid, int parent, boolean isHeld, boolean hasEnded) {
-    /// `PF_EXITING` of the kernel's `sched.h`. The first process of a namespace stays so until the others are reaped.
+    /// The process flag `PF_EXITING` of the kernel's `sched.h`. The init process of a PID namespace stays in this
+    /// state until the other processes are reaped.
     private static final int EXITING = 4;
 
-    /// @return empty if there is no such process
+    /// Reads the state of a process from `/proc`; empty if no process has the PID.
     public static Optional<ProcessStatus> of(int pid) {
         return read(pid, "stat").map(text -> {
             String[] fields = text.substring(text.lastIndexOf(") ") + 2).split(" ", 19);
@@ -23,11 +25,15 @@ public record ProcessStatus(int pid, int parent, boolean isHeld, boolean hasEnde
         });
     }
 
-    /// Whether it is in a control group with this name, or below one. Its id may have passed to another process.
+    /// Returns whether the process is in or below a cgroup with this name. The check detects a PID that has been
+    /// reused by another process.
     public boolean isInCgroup(String name) {
         return read(pid, "cgroup").filter(groups -> groups.contains("/" + name)).isPresent();
     }
 
+    /// Sends a signal to the process with this PID.
+    ///
+    /// @throws KernelException with `ESRCH` if the process no longer exists
     public void signal(int signal) throws KernelException {
         SystemCalls.kill(pid, signal);
     }

@@ -10,13 +10,14 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 
-/// A pseudo terminal: reads return what its programs print, and writes are their keyboard input.
+/// The master side of a pseudo terminal (PTY): reads return the programs' output, and writes become keyboard
+/// input.
 ///
-/// Reads and writes block in the kernel, so call them on platform threads. A read ends when the last program closes
-/// the terminal; [#close] does not end it.
+/// Reads and writes block in the kernel, and belong on platform threads. A read ends when the last program closes
+/// the terminal; [#close] does not end a read.
 public final class PseudoTerminal implements Closeable {
     private static final int O_RDWR_NOCTTY_CLOEXEC = 2 | 0x100 | 0x80000;
-    /// From Linux's `asm-generic/ioctls.h`.
+    /// The ioctl that sets a terminal's window size. Source of the ioctl numbers: Linux's `asm-generic/ioctls.h`.
     private static final long TIOCSWINSZ = 0x5414;
 
     private static final long TIOCGPTN = 0x80045430L;
@@ -32,6 +33,7 @@ public final class PseudoTerminal implements Closeable {
         this.device = device;
     }
 
+    /// Allocates and unlocks a new pseudo terminal.
     public static PseudoTerminal open() throws IOException {
         var descriptor = new OpenDescriptor(NamedPipes.open(Path.of("/dev/ptmx"), O_RDWR_NOCTTY_CLOEXEC));
         try (Arena arena = Arena.ofConfined()) {
@@ -45,14 +47,15 @@ public final class PseudoTerminal implements Closeable {
         }
     }
 
-    /// The device file that programs open as their terminal.
+    /// Returns the device file in `/dev/pts` that programs open as the terminal.
     public Path device() {
         return device;
     }
 
-    /// Sets the terminal's size and notifies its programs.
+    /// Sets the terminal's window size, and notifies the attached programs.
     ///
-    /// @param columns and rows in characters, 1 to 32767
+    /// @param columns the width in characters, 1 to 32767
+    /// @param rows the height in characters, 1 to 32767
     public void resize(int columns, int rows) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment size = arena.allocate(8, 8);
@@ -81,9 +84,11 @@ public final class PseudoTerminal implements Closeable {
         }
     }
 
-    /// Receives output.
+    /// Receives the output of the programs on a pseudo terminal.
     public interface Reader {
-        /// @param bytes is reused for later output
+        /// Handles the next `count` bytes of terminal output.
+        ///
+        /// @param bytes a buffer that is reused for later output
         void onOutput(byte[] bytes, int count);
     }
 

@@ -3,20 +3,20 @@ package io.panal.kernel.system;
 import java.io.IOException;
 import java.util.concurrent.FutureTask;
 
-/// A platform thread for one piece of work that changes the thread itself, such as its namespace, or that must finish
-/// even if its caller is interrupted.
+/// Runs one operation on a new platform thread. Meant for operations that change the thread itself, such as the
+/// namespace, or that must finish even if the caller is interrupted.
 public final class SingleUseThread {
     private SingleUseThread() {}
 
-    /// Runs work and returns its result. It always waits for the end of the work, so that no opened resource is
-    /// lost.
+    /// Runs an operation on a new platform thread, and returns the result. Waits for the end even after an
+    /// interrupt, so that no opened resource leaks.
     public static <T> T run(NetworkNamespace.NamespaceAction<T> work) throws IOException {
         FutureTask<T> task = new FutureTask<>(work::run);
         awaitEnd(Thread.ofPlatform().name("single-use").daemon().start(task));
         return resultOf(task);
     }
 
-    /// Returns the result of a task that has ended, or throws its exception.
+    /// Returns the result of a completed task, or rethrows the task's exception.
     static <T> T resultOf(FutureTask<T> task) throws IOException {
         if (task.state() == FutureTask.State.SUCCESS) {
             return task.resultNow();
@@ -29,7 +29,7 @@ public final class SingleUseThread {
         }
     }
 
-    /// Waits until a thread has ended, whatever interrupts the caller; the caller's interrupt status is restored.
+    /// Joins a thread uninterruptibly, and afterwards restores the caller's interrupt flag.
     public static void awaitEnd(Thread thread) {
         boolean interrupted = false;
         while (thread.isAlive()) {

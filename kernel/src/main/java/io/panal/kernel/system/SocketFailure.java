@@ -4,17 +4,17 @@ import java.io.IOException;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/// Why a socket could not connect or listen.
+/// Classifies why a socket could not connect or listen.
 ///
-/// The JDK and Netty have one exception for several error numbers, and tell them apart only in the C library's
-/// words. This is the one place that reads these.
+/// The JDK and Netty use one exception type for several error numbers, which differ only in the C library's
+/// message. Only this enum parses such messages.
 public enum SocketFailure {
-    /// The host answered that nothing listens at the port.
+    /// The remote host responded that nothing listens on the port.
     REFUSED("connection refused"),
-    /// The host did not answer the attempt to connect.
+    /// The remote host did not respond before the connect timeout.
     UNANSWERED("connect timed out"),
     ADDRESS_IN_USE("address already in use"),
-    /// This host does not have the address.
+    /// The address to bind does not belong to this host (`EADDRNOTAVAIL`).
     NO_SUCH_ADDRESS("assign requested address"),
     OTHER("");
 
@@ -24,7 +24,8 @@ public enum SocketFailure {
         this.messageFragment = messageFragment;
     }
 
-    /// Looks at the first cause of all, so that no text of a peer or a user counts.
+    /// Classifies a failure by the message of the root cause. Outer messages are ignored, so that text from a peer
+    /// or a user has no influence.
     public static SocketFailure of(Throwable failure) {
         if (failure.getCause() != null) {
             return of(failure.getCause());

@@ -14,7 +14,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
-/// System calls for netlink, raw, packet and unix sockets. Each of them fails with a [KernelException].
+/// Wraps the system calls for netlink, raw, packet and unix sockets. A failed call throws a [KernelException].
 public final class Sockets {
     static final int MSG_DONTWAIT = 0x40;
     private static final int AF_UNIX = 1;
@@ -48,14 +48,15 @@ public final class Sockets {
 
     private Sockets() {}
 
-    /// Opens a netlink socket. It stays in the calling thread's namespace.
+    /// Opens a netlink socket that stays in the calling thread's network namespace, and returns the descriptor.
     public static int netlinkSocket(int protocol) throws KernelException {
         return rawSocket("netlink", AF_NETLINK, protocol);
     }
 
-    /// Binds a netlink socket to a port id that the kernel chooses, and subscribes it to multicast groups.
+    /// Binds a netlink socket to a port id that the kernel chooses, and subscribes to multicast groups.
     ///
-    /// @return the port id, which is in the header of each answer to this socket
+    /// @param groups the bit mask of the groups; 0 for none
+    /// @return the port id, which appears in the header of each response to this socket
     public static int bindNetlink(int descriptor, int groups) throws KernelException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment address = arena.allocate(NETLINK_ADDRESS_BYTES, 8);
@@ -74,25 +75,26 @@ public final class Sockets {
                 (int) BIND.invokeExact(state, descriptor, address, (int) address.byteSize()));
     }
 
-    /// Opens a raw IPv4 socket for a protocol. It stays in the calling thread's namespace.
+    /// Opens a raw IPv4 socket for an IP protocol. The socket stays in the calling thread's network namespace.
     static int ipv4Socket(int protocol) throws KernelException {
         return rawSocket("IPv4", AF_INET, protocol);
     }
 
-    /// Opens a raw IPv6 socket for a protocol. It stays in the calling thread's namespace.
+    /// Opens a raw IPv6 socket for an IP protocol. The socket stays in the calling thread's network namespace.
     static int ipv6Socket(int protocol) throws KernelException {
         return rawSocket("IPv6", AF_INET6, protocol);
     }
 
-    /// Opens a raw socket that sends packets with their IP headers. It stays in the calling thread's namespace.
+    /// Opens a raw socket for sending complete packets, including the IP header. The socket stays in the calling
+    /// thread's network namespace.
     ///
-    /// @param family `AF_INET` or `AF_INET6`
+    /// @param family the address family: `AF_INET` or `AF_INET6`
     public static int packetSocket(int family) throws KernelException {
         return rawSocket("packet", family, IPPROTO_RAW);
     }
 
-    /// Opens a socket for Ethernet frames of a protocol on one interface. It stays in the calling thread's
-    /// namespace.
+    /// Opens an `AF_PACKET` socket for the Ethernet frames of one protocol on one interface. The socket stays in
+    /// the calling thread's network namespace.
     public static int frameSocket(short protocol, int link) throws KernelException {
         // With protocol 0 the socket receives nothing before it is bound to the interface.
         int descriptor = rawSocket("frame", AF_PACKET, 0);
@@ -113,13 +115,15 @@ public final class Sockets {
         return socket("UDP", AF_INET, SOCK_DGRAM_CLOEXEC, 0);
     }
 
-    /// Opens a unix datagram socket.
+    /// Opens an unbound unix datagram socket, and returns the descriptor.
     static int unixDatagramSocket() throws KernelException {
         return socket("unix", AF_UNIX, SOCK_DGRAM_CLOEXEC, 0);
     }
 
-    /// @param socketPath path of the receiver's socket, at most 107 bytes; `@` as the first character stands for a
-    ///     name in the abstract namespace
+    /// Sends one datagram to a unix socket.
+    ///
+    /// @param socketPath the path of the receiver's socket, at most 107 bytes; a leading `@` denotes a name in the
+    ///     abstract namespace
     static void sendToUnix(int descriptor, Path socketPath, byte[] message) throws KernelException {
         try (Arena arena = Arena.ofConfined()) {
             byte[] name = socketPath.toString().getBytes(StandardCharsets.UTF_8);
@@ -164,34 +168,36 @@ public final class Sockets {
                 (int) SOCKET.invokeExact(state, family, type, protocol));
     }
 
+    /// Sets a socket option with setsockopt(2), whose value consists of one or more 32-bit integers.
     public static void setOption(int descriptor, int level, int option, int... values) throws KernelException {
         Bindings.call("set socket option " + option, (arena, state) -> (int) SET_OPTION.invokeExact(
                 state, descriptor, level, option, arena.allocateFrom(JAVA_INT, values), values.length * Integer.BYTES));
     }
 
+    /// Sends bytes on a socket with a single call of send(2).
     public static void send(int descriptor, byte[] bytes) throws KernelException {
         Bindings.call("send %d bytes".formatted(bytes.length), (arena, state) -> (long)
                 SEND.invokeExact(state, descriptor, arena.allocateFrom(JAVA_BYTE, bytes), (long) bytes.length, 0));
     }
 
-    /// Allocates memory for an IPv4 destination of [#sendTo].
+    /// Allocates a reusable `sockaddr_in` for the destination of [#sendTo].
     static MemorySegment ipv4Target(Arena arena) {
         MemorySegment target = arena.allocate(IPV4_SOCKET_ADDRESS_BYTES, 8);
         target.set(JAVA_SHORT, 0, (short) AF_INET);
         return target;
     }
 
-    /// Allocates memory for an IPv6 destination of [#sendTo].
+    /// Allocates a reusable `sockaddr_in6` for the destination of [#sendTo].
     static MemorySegment ipv6Target(Arena arena) {
         MemorySegment target = arena.allocate(IPV6_SOCKET_ADDRESS_BYTES, 8);
         target.set(JAVA_SHORT, 0, (short) AF_INET6);
         return target;
     }
 
-    /// Sends a packet without blocking.
+    /// Sends a packet to an IP address without blocking.
     ///
-    /// @param target the result of [#ipv4Target] or [#ipv6Target]; its address is overwritten
-    /// @param state the result of [Bindings#state]
+    /// @param target the memory from [#ipv4Target] or [#ipv6Target], into which `address` is copied
+    /// @param state the memory from [Bindings#state]
     /// @return false if the kernel refused the packet
     static boolean sendTo(
             int descriptor, MemorySegment content, MemorySegment target, byte[] address, MemorySegment state) {
@@ -209,16 +215,17 @@ public final class Sockets {
 
     /// Receives one datagram without blocking.
     ///
-    /// @return its length, or -1 if there is none
+    /// @return the datagram's length, or -1 if none is pending
     public static int receiveNow(int descriptor, MemorySegment into) throws KernelException {
         try (Arena arena = Arena.ofConfined()) {
             return receiveNow(descriptor, into, Bindings.state(arena));
         }
     }
 
-    /// As the other [#receiveNow], without allocating memory in each call.
+    /// Receives one datagram without blocking and without allocating memory.
     ///
-    /// @param state the result of [Bindings#state]
+    /// @param state the reusable memory from [Bindings#state]
+    /// @return the datagram's length, or -1 if none is pending
     public static int receiveNow(int descriptor, MemorySegment into, MemorySegment state) throws KernelException {
         long result;
         try {

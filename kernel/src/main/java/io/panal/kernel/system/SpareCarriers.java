@@ -4,32 +4,37 @@ import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import jdk.management.VirtualThreadSchedulerMXBean;
 
-/// Keeps virtual threads running while a disk stands still.
+/// Adds carrier threads, so that virtual threads keep running while a disk hangs.
 ///
-/// A virtual thread that waits for a file keeps its carrier, and the JDK has one carrier for each processor. So
-/// two writes to a frozen disk would stop all heartbeats and requests of a small host.
+/// A virtual thread that waits for a file pins the carrier, and the JDK has one carrier for each CPU. Two writes
+/// to a frozen disk would therefore stop all heartbeats and requests of a small host.
 public final class SpareCarriers {
     private static final System.Logger LOG = System.getLogger(SpareCarriers.class.getName());
 
-    /// A node is down after three missed heartbeats, which is later.
+    /// The time between two checks for blocked carriers. Shorter than the three missed heartbeats after which a
+    /// node counts as down.
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
+    /// The time within which a new virtual thread must run; otherwise all carriers count as blocked.
     private static final Duration START_TIMEOUT = Duration.ofSeconds(1);
     private static final int CARRIERS_MAX = 512;
 
-    /// Limits the empty threads that make the scheduler notice its new size. About 512 are needed at first.
+    /// Limits the empty virtual threads that are started to make the scheduler use a raised parallelism. About 512
+    /// are needed the first time.
     private static final int FILLER_THREADS_MAX = 8192;
 
     private SpareCarriers() {}
 
-    /// Adds carriers while a new virtual thread does not start, and takes them back afterwards. Call it on a
-    /// platform thread; it returns when that is interrupted.
+    /// Checks periodically whether a new virtual thread can run, adds carriers while none can, and restores the
+    /// default afterwards.
+    ///
+    /// Must be called on a platform thread, and returns only when that thread is interrupted.
     public static void monitor() {
         try {
             while (true) {
                 Thread.sleep(POLL_INTERVAL);
                 if (areAllCarriersBlocked()) {
-                    // This loads two hundred classes, so a healthy process does without.
+                    // The management bean loads two hundred classes, so a healthy process never requests the bean.
                     addCarriersWhileBlocked(ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class));
                 }
             }
@@ -52,9 +57,10 @@ public final class SpareCarriers {
         LOG.log(System.Logger.Level.INFO, () -> "virtual threads no longer need spare carriers carriers=" + peakParallelism);
     }
 
-    /// Raises the parallelism, and makes the scheduler use it.
+    /// Raises the scheduler's parallelism, and starts empty virtual threads until the scheduler creates new
+    /// carriers.
     ///
-    /// Java 25.0.3 starts no carrier for threads that already wait, but only when their queue has to grow.
+    /// Java 25.0.3 starts no carrier for threads that are already waiting, but only when the queue has to grow.
     private static void addCarriers(VirtualThreadSchedulerMXBean scheduler, int parallelism) {
         if (parallelism == scheduler.getParallelism()) {
             return;

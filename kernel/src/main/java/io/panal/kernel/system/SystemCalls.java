@@ -8,7 +8,7 @@ import java.lang.foreign.FunctionDescriptor;
 import java.lang.invoke.MethodHandle;
 import java.nio.file.Path;
 
-/// System calls for files, mounts, namespaces and priorities. Each of them fails with a [KernelException].
+/// Wraps the system calls for files, mounts, namespaces and priorities. A failed call throws a [KernelException].
 public final class SystemCalls {
     static final int CLONE_NEWNET = 0x40000000;
     private static final int CLONE_NEWPID = 0x20000000;
@@ -40,17 +40,21 @@ public final class SystemCalls {
                 (int) OPEN.invokeExact(state, arena.allocateFrom(path.toString()), O_RDONLY_CLOEXEC));
     }
 
+    /// Closes a file descriptor with close(2).
+    ///
+    /// @throws KernelException if the kernel reports an error
     public static void close(int descriptor) throws KernelException {
         Bindings.call("close", (_, state) -> (int) CLOSE.invokeExact(state, descriptor));
     }
 
-    /// Moves the calling thread to a network namespace. The thread should end soon, because other code must not run
-    /// on it.
+    /// Moves the calling thread to a network namespace. The thread should end soon afterwards, because unrelated
+    /// code must not run in that namespace.
     static void enterNetworkNamespace(int descriptor) throws KernelException {
         enter(descriptor, CLONE_NEWNET);
     }
 
-    /// Moves the calling thread to a mount namespace. The thread must have left that of the process before.
+    /// Moves the calling thread to a mount namespace. The thread must first have left the process's mount
+    /// namespace with [#newMountNamespace].
     static void enterMountNamespace(int descriptor) throws KernelException {
         enter(descriptor, CLONE_NEWNS);
     }
@@ -69,11 +73,12 @@ public final class SystemCalls {
         unshare("mount", CLONE_NEWNS);
     }
 
-    /// From now on the calling thread cannot start threads, which would inherit its root and its namespaces.
+    /// Permanently prevents the calling thread from starting threads, which would inherit the root directory and
+    /// the namespaces.
     ///
-    /// Java starts the carriers of virtual threads from whichever thread wakes one, and keeps them for all
-    /// requests. If that start fails, it tries again 100 ms later. clone(2) refuses `CLONE_THREAD` to a thread
-    /// whose children would have another PID namespace.
+    /// Java starts a carrier from whichever thread wakes a virtual thread, and then uses the carrier for all
+    /// requests. If that start fails, Java retries 100 ms later. The method unshares the PID namespace, because
+    /// clone(2) refuses `CLONE_THREAD` to a thread whose children would have another PID namespace.
     static void forbidNewThreads() throws KernelException {
         unshare("PID", CLONE_NEWPID);
     }
@@ -107,13 +112,15 @@ public final class SystemCalls {
                 (int) UNMOUNT.invokeExact(state, arena.allocateFrom(target.toString()), MNT_DETACH));
     }
 
-    /// @param thread id in this process's PID namespace
-    /// @param nice -20 (highest priority) to 19
+    /// Sets the nice value of one thread.
+    ///
+    /// @param thread the thread's id in this process's PID namespace
+    /// @param nice the nice value, from -20 (highest priority) to 19
     static void setPriority(int thread, int nice) throws KernelException {
         Bindings.call("setpriority", (_, state) -> (int) SET_PRIORITY.invokeExact(state, 0, thread, nice));
     }
 
-    /// kill(2).
+    /// Sends a signal to a process with kill(2).
     public static void kill(int pid, int signal) throws KernelException {
         Bindings.call("kill", (_, state) -> (int) KILL.invokeExact(state, pid, signal));
     }

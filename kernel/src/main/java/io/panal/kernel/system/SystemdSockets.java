@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// Sockets that systemd has opened for this process (`ListenStream=` of a socket unit).
+/// Finds the listening sockets that systemd has passed to this process by socket activation (`ListenStream=` of a
+/// socket unit).
 ///
 /// Source: sd_listen_fds(3).
 public final class SystemdSockets {
@@ -25,11 +26,14 @@ public final class SystemdSockets {
 
     private SystemdSockets() {}
 
-    /// @param isUnix whether it is a unix socket; otherwise a TCP socket
-    public record InheritedSocket(int descriptor, boolean isUnix) {}
-    /// The sockets that the environment describes; none if they belong to another process.
+    /// A listening socket that this process has inherited from systemd.
     ///
-    /// @param environment the environment of this process, as of [System#getenv]
+    /// @param isUnix whether the socket is a unix socket; otherwise a TCP socket
+    public record InheritedSocket(int descriptor, boolean isUnix) {}
+    /// Returns the sockets that the environment variable `LISTEN_FDS` announces; empty if `LISTEN_PID` names
+    /// another process.
+    ///
+    /// @param environment this process's environment variables, as from [System#getenv]
     public static List<InheritedSocket> of(Map<String, String> environment) throws IOException {
         List<InheritedSocket> sockets = new ArrayList<>();
         String pid = Long.toString(ProcessHandle.current().pid());
@@ -42,7 +46,9 @@ public final class SystemdSockets {
         return sockets;
     }
 
-    /// Reads the type of an inherited socket, and makes it non-blocking.
+    /// Switches an inherited socket to non-blocking mode, and determines the socket's type.
+    ///
+    /// @throws IOException if the descriptor is not a socket
     static InheritedSocket adopt(int descriptor) throws IOException {
         Bindings.call("fcntl of socket " + descriptor, (_, state) ->
                 (int) FCNTL.invokeExact(state, descriptor, F_SETFL, READ_WRITE_NONBLOCK));

@@ -9,8 +9,8 @@ import java.lang.foreign.MemorySegment;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// A TAP network interface, whose frames this process reads and writes. The kernel removes it when it is closed or
-/// when this process ends.
+/// A TAP network interface, whose frames this process reads and writes. The kernel removes the interface on close,
+/// or when this process exits.
 ///
 /// Source: `Documentation/networking/tuntap.rst` of Linux.
 public final class TapDevice implements Closeable {
@@ -28,9 +28,9 @@ public final class TapDevice implements Closeable {
         this.descriptor = descriptor;
     }
 
-    /// Creates the interface in the calling thread's namespace, down.
+    /// Creates a TAP interface in the state down, in the calling thread's network namespace.
     ///
-    /// @throws IOException if this host has no TUN/TAP driver; the message says what to do
+    /// @throws IOException if this host has no TUN/TAP driver; the message names the remedy
     public static TapDevice openHere(String name) throws IOException {
         if (!Files.exists(TUN_DEVICE)) {
             throw new IOException(
@@ -49,14 +49,15 @@ public final class TapDevice implements Closeable {
         }
     }
 
-    /// The file descriptor, for [Epoll].
+    /// Returns the device's file descriptor, for registration with [Epoll].
     public int descriptor() {
         return descriptor;
     }
 
-    /// Reads a frame that the kernel sends by this interface. Only one thread may call this method and [#write].
+    /// Reads one frame that the kernel has sent through this interface, without blocking. Only one thread may call
+    /// this method and [#write].
     ///
-    /// @return its length, or -1 if there is none
+    /// @return the frame's length, or -1 if no frame is pending
     /// @throws IOException if the interface was removed
     public int read(MemorySegment into) throws IOException {
         long read;
@@ -70,8 +71,8 @@ public final class TapDevice implements Closeable {
                 : Bindings.requireSuccess("read from a TAP interface", (int) read, state);
     }
 
-    /// Delivers a frame to the kernel as if it arrived by this interface. The kernel drops it while the interface
-    /// is down.
+    /// Injects a frame into the kernel as an incoming frame of this interface. The kernel drops frames while the
+    /// interface is down.
     public void write(MemorySegment frame, int length) {
         try {
             long _ = (long) NamedPipes.WRITE.invokeExact(state, descriptor, frame, (long) length);

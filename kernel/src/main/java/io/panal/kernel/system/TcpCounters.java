@@ -6,13 +6,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/// The kernel's counters of TCP in a process's network namespace (proc_net(5)).
+/// Reads the kernel's TCP counters for a process's network namespace (proc_net(5)).
 public final class TcpCounters {
     private TcpCounters() {}
 
-    /// The open connections, also those that wait for `accept`; 0 if the process has ended.
+    /// Counts the open TCP connections in a process's network namespace, including connections that wait for
+    /// `accept`; 0 if the process has exited.
     ///
-    /// @return empty if a listener's queue has ever been full, so that clients may wait uncounted
+    /// @return empty if a listen queue has ever overflowed, so that further clients may be waiting uncounted
     public static Optional<Integer> countEstablished(long pid) {
         Path directory = Path.of("/proc", Long.toString(pid), "net");
         try {
@@ -24,7 +25,8 @@ public final class TcpCounters {
         }
     }
 
-    /// Lines of names and lines of values take turns.
+    /// Reads a named counter from a file such as `/proc/net/snmp`, in which lines of names and lines of values
+    /// alternate.
     private static long readCounter(Path file, String name) throws IOException {
         List<String> lines = Files.readAllLines(file);
         for (int at = 0; at + 1 < lines.size(); at += 2) {

@@ -7,12 +7,13 @@ import java.lang.foreign.MemorySegment;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 
-/// Sends TCP segments that make clients check connections from which they only read. Not for concurrent use.
+/// Sends forged TCP segments that make a client notice a dead connection on which the client only waits for data.
+/// Not thread-safe.
 ///
-/// If no host knows the connection any more, the client's answer leads to a reset, which ends it. This host cannot
-/// send
-/// a valid reset itself, because it does not know the sequence number. But a client answers a SYN-ACK whatever its
-/// numbers are (RFC 5961, section 4), and address translators forward it, unlike a data segment outside the window.
+/// If no host has the connection any more, the client's response triggers a reset, which ends the connection. This
+/// host cannot send a valid reset directly, because the sequence number is unknown. But a client responds to a
+/// SYN-ACK with any numbers (RFC 5961, section 4), and NAT devices forward a SYN-ACK, unlike a data segment
+/// outside the window.
 public final class TcpProbes implements Closeable {
     private static final int IPV4_HEADER_BYTES = 20;
     private static final int IPV6_HEADER_BYTES = 40;
@@ -20,7 +21,7 @@ public final class TcpProbes implements Closeable {
     private static final byte TCP = 6;
     private static final byte HOP_LIMIT = 64;
     private static final byte SYN_ACK = 0x12;
-    /// In place of a descriptor, if the kernel has no IPv6.
+    /// The placeholder for the IPv6 socket's descriptor if the kernel has no IPv6.
     private static final int NO_SOCKET = -1;
 
     private final int ipv4;
@@ -37,7 +38,8 @@ public final class TcpProbes implements Closeable {
         this.ipv6 = ipv6;
     }
 
-    /// Opens the sockets in a namespace. Only the calling thread may use and close the result.
+    /// Opens the raw IPv4 and IPv6 sockets in a network namespace. Only the calling thread may use and close the
+    /// result.
     public static TcpProbes open(NetworkNamespace namespace) throws IOException {
         int ipv4 = namespace.enter(() -> Sockets.packetSocket(Sockets.AF_INET));
         try {
@@ -59,10 +61,10 @@ public final class TcpProbes implements Closeable {
         }
     }
 
-    /// Sends a segment that the client must answer.
+    /// Sends the client a SYN-ACK in the server's name, to which the client must respond.
     ///
-    /// @param server address and port of the connection's other end, as the client sees them
-    /// @return false if the kernel could not send it, for example without a route
+    /// @param server the address and port of the connection's other end, from the client's point of view
+    /// @return false if the kernel could not send the segment, for example without a route
     public boolean send(InetSocketAddress server, InetSocketAddress client) {
         byte[] from = server.getAddress().getAddress();
         byte[] to = client.getAddress().getAddress();

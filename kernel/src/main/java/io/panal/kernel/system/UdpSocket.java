@@ -15,7 +15,7 @@ import java.lang.invoke.MethodHandle;
 import java.net.Inet4Address;
 import java.nio.ByteOrder;
 
-/// A UDP socket for IPv4 that sends and receives many datagrams in one system call. Only one thread may use it.
+/// An IPv4 UDP socket that sends and receives many datagrams in one system call. Not thread-safe.
 ///
 /// Source: udp(7), sendmmsg(2), recvmmsg(2).
 public final class UdpSocket implements Closeable {
@@ -45,7 +45,8 @@ public final class UdpSocket implements Closeable {
     private final Batch receiveBatch = new Batch(arena);
     private int queuedDatagrams;
 
-    /// Memory for [#BATCH_SIZE] messages; the headers point to the addresses, vectors and contents.
+    /// The native memory for one call of sendmmsg(2) or recvmmsg(2). Each message header points to a socket
+    /// address and to an `iovec` for the content.
     private record Batch(MemorySegment headers, MemorySegment names, MemorySegment vectors, MemorySegment contents) {
         Batch(Arena arena) {
             this(
@@ -63,7 +64,8 @@ public final class UdpSocket implements Closeable {
             }
         }
 
-        /// Sets the lengths of a message, which the kernel overwrites at each call.
+        /// Resets the address length and the content length of one message, because the kernel overwrites
+        /// lengths at each call.
         void prepare(int index, int length) {
             headers.set(JAVA_INT, (long) index * HEADER_BYTES + 8, SOCKET_ADDRESS_BYTES);
             vectors.set(JAVA_LONG, (long) index * IOVEC_BYTES + 8, length);
@@ -74,9 +76,9 @@ public final class UdpSocket implements Closeable {
         this.descriptor = descriptor;
     }
 
-    /// Opens a socket in a namespace and binds it.
+    /// Opens a UDP socket in a network namespace, bound to an address and port.
     ///
-    /// @param port 1 to 65,535
+    /// @param port the local port, 1 to 65,535
     public static UdpSocket open(NetworkNamespace namespace, Inet4Address address, int port) throws IOException {
         return namespace.enter(() -> openHere(address, port));
     }
@@ -102,15 +104,16 @@ public final class UdpSocket implements Closeable {
         MemorySegment.copy(address, 0, names, JAVA_BYTE, offset + 4, address.length);
     }
 
-    /// The file descriptor, for [Epoll].
+    /// Returns the socket's file descriptor, for registration with [Epoll].
     public int descriptor() {
         return descriptor;
     }
 
     /// Queues a datagram for the next [#flush]. A full queue is sent at once.
     ///
-    /// @param content its first `length` bytes are sent
+    /// @param content the array whose first `length` bytes are sent
     /// @param length the number of bytes, at most [#DATAGRAM_BYTES_MAX]
+    /// @param address the four bytes of the destination's IPv4 address
     public void send(byte[] content, int length, byte[] address, int port) {
         writeSocketAddress(sendBatch.names(), (long) queuedDatagrams * SOCKET_ADDRESS_BYTES, address, port);
         MemorySegment.copy(content, 0, sendBatch.contents(), JAVA_BYTE, (long) queuedDatagrams * DATAGRAM_BYTES_MAX, length);
@@ -121,7 +124,8 @@ public final class UdpSocket implements Closeable {
         }
     }
 
-    /// Sends the queued datagrams. Those that the kernel refuses, for example without a route, are lost.
+    /// Sends the queued datagrams. A datagram that the kernel refuses, for example without a route, is silently
+    /// dropped.
     public void flush() {
         int from = 0;
         while (from < queuedDatagrams) {
@@ -136,9 +140,9 @@ public final class UdpSocket implements Closeable {
         queuedDatagrams = 0;
     }
 
-    /// Receives the available datagrams, at most [#BATCH_SIZE], without blocking.
+    /// Receives up to 64 pending datagrams, without blocking.
     ///
-    /// @return their number; [#copyReceived] reads them by index
+    /// @return the number of datagrams, which [#copyReceived] copies out by index
     public int receive() {
         for (int i = 0; i < BATCH_SIZE; i++) {
             receiveBatch.prepare(i, DATAGRAM_BYTES_MAX);
@@ -152,10 +156,10 @@ public final class UdpSocket implements Closeable {
         }
     }
 
-    /// Copies a datagram of the last [#receive].
+    /// Copies one datagram of the last [#receive].
     ///
-    /// @param into has at least [#DATAGRAM_BYTES_MAX] bytes
-    /// @param sender receives the sender's IPv4 address, 4 bytes
+    /// @param into an array of at least [#DATAGRAM_BYTES_MAX] bytes
+    /// @param sender an array of 4 bytes that receives the sender's IPv4 address
     /// @return the datagram's length
     public int copyReceived(int index, byte[] into, byte[] sender) {
         int length = receiveBatch.headers().get(JAVA_INT, (long) index * HEADER_BYTES + LENGTH_OFFSET);

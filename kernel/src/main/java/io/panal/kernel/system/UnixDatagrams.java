@@ -12,6 +12,7 @@ public final class UnixDatagrams implements Closeable {
         this.descriptor = descriptor;
     }
 
+    /// Opens an unbound unix datagram socket for sending.
     public static UnixDatagrams open() throws IOException {
         return new UnixDatagrams(Sockets.unixDatagramSocket());
     }

@@ -12,11 +12,12 @@ import java.lang.foreign.SymbolLookup;
 import java.lang.invoke.MethodHandle;
 import java.util.Optional;
 
-/// XXH3 with 128 bits, from the host's `libxxhash.so.0`, which rsync uses too.
+/// Computes 128-bit XXH3 checksums with the host's `libxxhash.so.0`, which rsync uses too.
 ///
-/// It finds accidental differences as fast as memory delivers the bytes. It is no defence against someone who
-/// chooses both inputs.
+/// The checksum detects accidental differences at memory speed. XXH3 is not cryptographic, and offers no
+/// protection against an attacker who chooses both inputs.
 public final class XxHash {
+    /// The length of an XXH3 checksum in bytes.
     public static final int BYTES = 16;
 
     private static final Optional<MemorySegment> FUNCTION = lookUpFunction();
@@ -26,12 +27,15 @@ public final class XxHash {
 
     private XxHash() {}
 
+    /// Returns whether the host has `libxxhash.so.0` with the 128-bit XXH3 function.
     public static boolean isInstalled() {
         return FUNCTION.isPresent();
     }
 
-    /// @param bytes native memory
-    /// @param result its first 16 bytes get the hash
+    /// Computes the seeded XXH3 checksum of a memory segment. The library must be installed.
+    ///
+    /// @param bytes the input, which must be native memory
+    /// @param result a segment whose first 16 bytes receive the checksum
     public static void hash(MemorySegment bytes, long seed, MemorySegment result) {
         try {
             var _ = (MemorySegment) CALL.invokeExact(
@@ -48,7 +52,7 @@ public final class XxHash {
     private static Optional<MemorySegment> lookUpFunction() {
         try {
             SymbolLookup library = SymbolLookup.libraryLookup("libxxhash.so.0", Arena.global());
-            // The first chooses the widest instructions of this processor; only builds for x86 have it.
+            // The dispatch variant uses this CPU's widest vector instructions, and exists only in builds for x86.
             return library.find("XXH3_128bits_withSeed_dispatch").or(() -> library.find("XXH3_128bits_withSeed"));
         } catch (IllegalArgumentException _) {
             return Optional.empty();

@@ -2,9 +2,10 @@ package io.panal.kernel.time;
 
 import java.time.Duration;
 
-/// The end of a wait, measured by the monotonic clock.
+/// The time at which a timeout expires, measured by the monotonic clock.
 public final class Deadline {
-    /// Longer than any process lives; much longer durations would overflow.
+    /// The cap for timeouts, which is longer than any process lives. Much longer durations would overflow as
+    /// nanoseconds.
     private static final Duration LONGEST_WAIT = Duration.ofDays(10_000);
 
     private final long expiryNanos;
@@ -13,16 +14,19 @@ public final class Deadline {
         this.expiryNanos = expiryNanos;
     }
 
-    /// @param wait the time from now; 0 or a negative duration is over at once
+    /// Creates a deadline that expires after a timeout.
+    ///
+    /// @param wait the time from now; zero or a negative duration expires at once
     public static Deadline after(Duration wait) {
         return new Deadline(System.nanoTime() + (wait.compareTo(LONGEST_WAIT) < 0 ? wait : LONGEST_WAIT).toNanos());
     }
 
-    /// @return the remaining time; zero or negative if it is over
+    /// Returns the time until the deadline; zero or negative after expiry.
     public Duration remaining() {
         return Duration.ofNanos(expiryNanos - System.nanoTime());
     }
 
+    /// Returns whether the deadline has expired.
     public boolean isOver() {
         return expiryNanos - System.nanoTime() <= 0;
     }

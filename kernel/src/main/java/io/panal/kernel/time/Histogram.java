@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.concurrent.atomic.LongAdder;
 
-/// Counts durations in buckets, as Prometheus' histograms do. Safe for concurrent use.
+/// Counts durations in buckets, like a Prometheus histogram. Thread-safe.
 public final class Histogram {
-    /// Prometheus' default buckets, which dockerd's histograms also use.
+    /// The upper bounds of the buckets: Prometheus' defaults, which dockerd's histograms also use.
     private static final double[] BOUNDS_SECONDS = {0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10};
 
     private static final double NANOS_PER_SECOND = 1e9;
 
-    /// A counter for each bound, and one for longer durations.
+    /// The non-cumulative count of each bucket, followed by the count of durations above the last bound.
     private final List<LongAdder> counts = new ArrayList<>();
 
     private final LongAdder totalNanos = new LongAdder();
@@ -25,7 +25,7 @@ public final class Histogram {
         }
     }
 
-    /// Adds a duration.
+    /// Adds one measured duration to the histogram.
     public void observe(Duration time) {
         int at = 0;
         while (at < BOUNDS_SECONDS.length && time.toNanos() > BOUNDS_SECONDS[at] * NANOS_PER_SECOND) {
@@ -36,10 +36,14 @@ public final class Histogram {
         longestNanos.accumulate(time.toNanos());
     }
 
-    /// @param bound upper limit in seconds; infinite for the last bucket
+    /// A cumulative bucket of a histogram.
+    ///
+    /// @param bound the upper bound in seconds; infinite for the last bucket
     /// @param count the number of all durations up to the bound
     public record Bucket(double bound, long count) {}
 
+    /// Returns the cumulative buckets in ascending order. The last bucket has an infinite bound and the total
+    /// count.
     public List<Bucket> buckets() {
         List<Bucket> buckets = new ArrayList<>();
         long cumulativeCount = 0;
@@ -55,6 +59,7 @@ public final class Histogram {
         return longestNanos.get() / NANOS_PER_SECOND;
     }
 
+    /// Returns the sum of all recorded durations.
     public double totalSeconds() {
         return totalNanos.sum() / NANOS_PER_SECOND;
     }

@@ -5,12 +5,12 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.function.LongSupplier;
 
-/// Reads the host's clock, and notices when somebody sets it, by comparing it with the monotonic clock.
+/// Reads the host's wall clock, and detects jumps by comparison with the monotonic clock. Not thread-safe.
 ///
-/// The end of a suspended host's sleep looks the same, because its monotonic clock stops meanwhile. Not for
-/// concurrent use.
+/// Resuming a suspended host also appears as a jump, because the monotonic clock stops during the suspension.
 public final class HostClock {
-    /// Smaller differences may be delays of this thread between the readings of the two clocks.
+    /// The smallest difference between the two clocks that counts as a jump. A smaller difference may be a delay
+    /// of this thread between the two readings.
     private static final Duration JUMP_THRESHOLD = Duration.ofMillis(500);
 
     private final InstantSource wallClock;
@@ -18,11 +18,13 @@ public final class HostClock {
     private Instant lastWallTime;
     private long lastNanos;
     private Duration unreportedDrift = Duration.ZERO;
-    /// A reading of the clock.
+    /// One reading of the wall clock.
     ///
-    /// @param now the clock's time
-    /// @param jump by how much the clock was set since the previous reading; negative if it was set back, else zero
+    /// @param now the wall clock's time
+    /// @param jump the amount by which the clock was set since the previous reading: negative if set back, zero
+    ///     without a jump
     public record Reading(Instant now, Duration jump) {
+        /// Returns whether the wall clock has jumped since the previous reading.
         public boolean isJump() {
             return !jump.isZero();
         }
@@ -32,13 +34,15 @@ public final class HostClock {
         this(InstantSource.system(), System::nanoTime);
     }
 
-    /// A clock that nobody can set. It begins at the epoch and shows the elapsed time.
+    /// Returns a clock that never jumps, which starts at the epoch and advances with the monotonic clock.
     public static HostClock steady() {
         long begin = System.nanoTime();
         return new HostClock(() -> Instant.EPOCH.plusNanos(System.nanoTime() - begin), System::nanoTime);
     }
 
-    /// @param monotonicNanos a monotonic clock with any beginning
+    /// Creates a clock from explicit time sources.
+    ///
+    /// @param monotonicNanos a monotonic clock with an arbitrary origin
     HostClock(InstantSource wallClock, LongSupplier monotonicNanos) {
         this.wallClock = wallClock;
         this.monotonicNanos = monotonicNanos;
@@ -46,6 +50,7 @@ public final class HostClock {
         lastWallTime = wallClock.instant();
     }
 
+    /// Returns the current time, together with any jump of at least 500 ms since the previous reading.
     public Reading read() {
         long nanosNow = monotonicNanos.getAsLong();
         Instant now = wallClock.instant();
@@ -57,8 +62,8 @@ public final class HostClock {
         return new Reading(now, jump);
     }
 
-    /// The remaining time until an instant that was computed from the last reading, even if the clock was set
-    /// since.
+    /// Returns the remaining time until an instant that was computed from the last reading. The result is correct
+    /// even if the wall clock has jumped since.
     public Duration until(Instant time) {
         return Duration.between(lastWallTime, time).minusNanos(monotonicNanos.getAsLong() - lastNanos);
     }

@@ -3,15 +3,17 @@ package io.panal.kernel.time;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
-/// The end of a wait for work of unknown size: the time begins again whenever the work has advanced.
+/// A timeout for work of unknown size, which restarts whenever the work makes progress.
 public final class StallDeadline {
     private final Duration timeout;
     private final LongSupplier progress;
     private long highestProgress;
     private Deadline deadline;
 
-    /// @param progress a measure of the work done; only a value above all earlier ones counts, so work that begins
-    ///   again and again is not waited for
+    /// Starts a deadline that expires after `timeout` without progress.
+    ///
+    /// @param progress a measure of the work done. Only a new maximum counts as progress, so work that keeps
+    ///     starting over still times out
     public StallDeadline(Duration timeout, LongSupplier progress) {
         this.timeout = timeout;
         this.progress = progress;
@@ -19,6 +21,8 @@ public final class StallDeadline {
         deadline = Deadline.after(timeout);
     }
 
+    /// Returns whether the work has made no progress for the whole timeout. Restarts the timeout if the progress
+    /// has reached a new maximum.
     public boolean isOver() {
         long now = progress.getAsLong();
         if (now <= highestProgress) {

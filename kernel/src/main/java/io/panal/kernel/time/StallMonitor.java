@@ -12,12 +12,15 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-/// The work of this process for which other work waits. What takes too long cannot say so itself, so another thread
-/// asks here.
+/// Tracks this process's running operations that other operations wait for, and reports operations that exceed a
+/// time limit.
+///
+/// A stalled thread cannot report its own stall, so another thread polls this class.
 public final class StallMonitor {
     private static final System.Logger LOG = System.getLogger(StallMonitor.class.getName());
 
-    /// Work that has ended late still counts for so long, because the next piece may be as slow.
+    /// The time for which a slow operation is still reported after finishing, because the worker's next operation
+    /// may be just as slow.
     private static final Duration RETENTION = Duration.ofSeconds(15);
 
     private static final Set<TrackedOperation> RUNNING_OPERATIONS = ConcurrentHashMap.newKeySet();
@@ -25,30 +28,38 @@ public final class StallMonitor {
 
     private StallMonitor() {}
 
-    /// @param worker whose work it is, such as an actor's name
-    /// @param operation the first piece that was late
-    /// @param since when that began
-    /// @param longest the time of the slowest piece so far
+    /// Describes a worker whose operations have exceeded the time limit.
+    ///
+    /// @param worker the worker's name, such as an actor's name
+    /// @param operation the description of the first slow operation
+    /// @param since the time at which that operation was queued or began
+    /// @param longest the duration of the slowest operation so far
+    /// @param expiry the deadline after which the stall is no longer reported
     public record Stall(
             String worker, String operation, Duration limit, Instant since, Duration longest, Deadline expiry) {}
 
-    /// Close the result when the work has ended.
+    /// Starts tracking an operation on the current thread. The caller must close the result when the operation has
+    /// ended.
     ///
-    /// @param waited how long it has stood in a queue, which counts towards the limit
+    /// @param waited the time already spent in a queue, which counts towards `limit`
     public static TrackedOperation begin(String worker, String operation, Duration limit, Duration waited) {
         return new TrackedOperation(worker, operation, limit, waited, Thread.currentThread()).register();
     }
 
-    /// Begins work that waits for another thread, which gives it its name.
+    /// Starts tracking an operation that waits for the thread `worker`. A stall is reported with that thread's
+    /// name and stack trace.
     public static TrackedOperation beginFor(Thread worker, String operation, Duration limit) {
         return new TrackedOperation(worker.getName(), operation, limit, Duration.ZERO, worker).register();
     }
 
+    /// Starts tracking an operation on the current thread, which counts as stalled after `limit`. The caller must
+    /// close the result when the operation has ended.
     public static TrackedOperation begin(String worker, String operation, Duration limit) {
         return begin(worker, operation, limit, Duration.ZERO);
     }
 
-    /// One for each worker that is late now, or was a moment ago, in the order of their names.
+    /// Returns one entry for each worker that is stalled now or was stalled within the last 15 seconds, sorted by
+    /// name.
     public static List<Stall> findStalls() {
         if (RUNNING_OPERATIONS.isEmpty() && STALLS_BY_WORKER.isEmpty()) {
             return List.of();
@@ -58,7 +69,7 @@ public final class StallMonitor {
         return List.copyOf(new TreeMap<>(STALLS_BY_WORKER).values());
     }
 
-    /// One piece of work.
+    /// A running operation whose duration is monitored until [#close].
     public static final class TrackedOperation implements AutoCloseable {
         private final String worker;
         private final String operation;
@@ -80,6 +91,8 @@ public final class StallMonitor {
             return this;
         }
 
+        /// Records a stall if the operation has exceeded the limit, and logs a stack trace at the worker's
+        /// first stall.
         private void recordIfStalled() {
             Duration took = running.elapsed();
             if (took.plus(queueTime).compareTo(limit) < 0) {

@@ -1,6 +1,7 @@
-/// Measures durations and deadlines, and notices when somebody sets the host's clock. Start at [Deadline].
+/// Measures durations and deadlines with the monotonic clock, and detects jumps of the host's wall clock. Start
+/// reading at [Deadline].
 ///
-/// **Invariant:** setting the clock makes no wait longer or shorter.
+/// **Invariant:** setting the wall clock makes no wait longer or shorter.
 @NullMarked
 package io.panal.kernel.time;
 

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Verifies how a host name or IP address is matched against a certificate's subject alternative names.
 class HostNamesTest {
     private static HostNames names(String names, String addresses) {
         return new HostNames(

@@ -21,6 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/// Verifies the security provider that implements AES-GCM and SHA-256 with OpenSSL, by comparison with the JDK's
+/// provider.
 class OpenSslTest {
     private static final String AES = "AES/GCM/NoPadding";
     private static final Random RANDOM = new Random(1);

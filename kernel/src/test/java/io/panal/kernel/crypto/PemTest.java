@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/// Verifies the parsing of PEM private keys in the formats PKCS #8, PKCS #1 and SEC 1.
 class PemTest {
     @ParameterizedTest
     @ValueSource(strings = {"EC", "RSA", "Ed25519"})
@@ -20,7 +21,7 @@ class PemTest {
         assertThat(Pem.key(Pem.text(key))).isEqualTo(key);
     }
 
-    /// docker-machine writes such keys.
+    /// Verifies that an RSA key in PKCS #1 format is parsed, because docker-machine writes such keys.
     @Test
     void aKeyInPkcs1IsRead() throws Exception {
         PrivateKey key = newKey("RSA");

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/// Verifies that a [DurableFile] is replaced atomically, and that corruption is detected.
 class DurableFileTest {
     @Test
     void loadReturnsTheLastSavedContent(@TempDir Path directory) throws IOException {

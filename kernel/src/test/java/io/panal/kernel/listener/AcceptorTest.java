@@ -12,6 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/// Verifies that a full listener evicts connections of the source that uses most of the [Budget].
 @Timeout(30)
 class AcceptorTest {
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
@@ -33,7 +34,8 @@ class AcceptorTest {
         assertThat(lost).containsExactly("growing", "idle");
     }
 
-    /// The first client has ended its output, so its relay only waits for the server.
+    /// Verifies that eviction also closes a half-closed relay. The first client has shut down the output, so the
+    /// relay only waits for the server.
     @Test
     void aFullListenerClosesARelayOfTheBusiestAddress() throws IOException {
         try (var server = new ServerSocket(0, 50, LOOPBACK);

@@ -13,6 +13,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/// Verifies the per-owner limits and the fair admission queue of [MemoryAccount], the daemon's shared memory
+/// budget.
 @Timeout(60)
 class MemoryAccountTest {
     private static final long MIB = 1 << 20;
@@ -24,7 +26,8 @@ class MemoryAccountTest {
         return account.open(MemoryOwner.ofVolume(volume), "a round");
     }
 
-    /// Returns when the claim is admitted or waits.
+    /// Requests `bytes` of memory for a volume on a new thread, and returns as soon as the claim is admitted or
+    /// queued.
     private Future<Claim> enqueue(String volume, long bytes) {
         int before = account.queueLength();
         var admission = new FutureTask<>(() -> {
@@ -104,7 +107,7 @@ class MemoryAccountTest {
                     .forEach(Budget.Share::close);
         }
 
-        // Its share of the reserve has room for two more.
+        // The listener's share of the reserve has room for two more clients.
         assertThat(displaced).hasValue(100 - 25 - 2);
         assertThat(MemoryAccount.OF_DAEMON.usedBytes()).isEqualTo(before);
     }

@@ -12,6 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Verifies how [NetlinkResponse] matches the kernel's messages to a request, and detects interrupted or failed
+/// dumps.
 class NetlinkResponseTest {
     private static final int PORT = 4711;
     private static final int SEQUENCE = 7;

@@ -17,11 +17,12 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Runs against the kernel of this host, in temporary network namespaces.
+/// Verifies netlink requests against this host's kernel, in temporary network namespaces.
 @RequiresRoot
 class NetlinkTest {
     private static final int LOOPBACK = 1;
-    /// Their list needs several datagrams, so that it can change between two of them.
+    /// The number of IP addresses in the dump test. The dump then needs several datagrams, so the list can change
+    /// between two datagrams.
     private static final int ADDRESS_COUNT = 3000;
 
     private static InetAddress address(int number) {

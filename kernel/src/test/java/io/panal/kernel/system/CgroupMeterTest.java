@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/// Verifies how [CgroupMeter] reads CPU time and memory usage, from fake cgroup and `/proc` files.
 class CgroupMeterTest {
     @TempDir
     Path root;

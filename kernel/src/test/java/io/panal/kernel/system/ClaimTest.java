@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.panal.kernel.testing.RequiresRoot;
 import org.junit.jupiter.api.Test;
 
+/// Verifies that a named reservation is exclusive within a network namespace.
 @RequiresRoot
 class ClaimTest {
     @Test

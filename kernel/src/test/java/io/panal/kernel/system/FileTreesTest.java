@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A stranger controls `tree`, and wants to reach `marker`.
+/// Verifies that walking, reading and deleting an untrusted directory tree never escapes through symlinks, mounts
+/// or races. The attacker controls `tree`, and tries to reach the file `marker` outside.
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class FileTreesTest {
     @TempDir

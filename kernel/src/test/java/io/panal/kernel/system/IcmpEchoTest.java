@@ -9,6 +9,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/// Verifies that [IcmpEcho] pings hosts over IPv4 and IPv6.
 @RequiresRoot
 class IcmpEchoTest {
     @Test

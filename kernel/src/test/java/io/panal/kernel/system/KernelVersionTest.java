@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Verifies which Linux kernel versions are rejected, and which versions get a warning.
 class KernelVersionTest {
     @ParameterizedTest
     @CsvSource({

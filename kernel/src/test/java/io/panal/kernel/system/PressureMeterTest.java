@@ -10,7 +10,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The files of version 2 of control groups, which not every host of these tests has.
+/// Verifies how [PressureMeter] reads CPU pressure and throttling. Uses fake cgroup v2 files, because not every
+/// test host has cgroup v2.
 class PressureMeterTest {
     @Test
     void readsCpuPressureAndThrottling(@TempDir Path root) throws IOException {

@@ -14,14 +14,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// No thread of the process keeps a stranger's root or network.
+/// Verifies that no thread of the process stays inside an untrusted root directory or network namespace.
 @Timeout(120)
 @RequiresRoot
 class PrivateRootTest {
     @TempDir
     private Path root;
 
-    /// In a process of its own, which has many processors and has not started their carriers yet.
+    /// Verifies that waking a virtual thread from within a private root starts no carrier thread that inherits the
+    /// root. Runs in a separate JVM whose scheduler is sized for many CPUs and has not started the carriers yet.
     @Test
     void wakingVirtualThreadsStartsNoCarrierInThePrivateRoot() throws Exception {
         Process process = new ProcessBuilder(
@@ -51,6 +52,8 @@ class PrivateRootTest {
                 .hasMessageContaining("unable to create native thread");
     }
 
+    /// The main class of the child JVM. Wakes a virtual thread from within a private root, and prints whether the
+    /// thread still sees the host's files.
     static final class WakeupProgram {
         private static volatile long endNanos = Long.MAX_VALUE;
 

@@ -9,6 +9,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import org.junit.jupiter.api.Test;
 
+/// Verifies how [SocketFailure] classifies the JDK's socket exceptions.
 class SocketFailureTest {
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 

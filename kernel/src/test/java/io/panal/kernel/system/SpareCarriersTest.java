@@ -5,6 +5,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/// Verifies that [SpareCarriers] lets virtual threads run while all carrier threads are blocked.
 class SpareCarriersTest {
     @Test
     @Timeout(60)
@@ -34,7 +35,8 @@ class SpareCarriersTest {
         }
     }
 
-    /// The scheduler does not preempt, so this keeps its carrier as a write to a frozen disk does.
+    /// Occupies the current carrier thread by spinning while `isFrozen` is true, as a write to a frozen disk
+    /// would. The scheduler does not preempt virtual threads.
     private static void holdCarrier(CountDownLatch hasStarted, AtomicBoolean isFrozen) {
         hasStarted.countDown();
         while (isFrozen.get()) {

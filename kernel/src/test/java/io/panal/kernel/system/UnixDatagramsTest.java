@@ -9,6 +9,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/// Verifies the sending of datagrams to unix sockets, with a Python script as the receiver.
 class UnixDatagramsTest {
     private static final String RECEIVER = """
             import socket, sys

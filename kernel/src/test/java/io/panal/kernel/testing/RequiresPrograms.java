@@ -14,17 +14,18 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.platform.commons.support.AnnotationSupport;
 
-/// Marks a test that needs root only to install Debian packages. Other users skip it while these are missing.
+/// Marks a test that needs certain programs, and needs root only to install the Debian packages. The test is
+/// skipped for other users while a program is missing.
 ///
-/// Root never skips it, so that a package that `setup/suites.txt` lacks is a failure.
+/// The test is never skipped for root, so that a package that `setup/suites.txt` lacks causes a failure.
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(RequiresPrograms.Condition.class)
 public @interface RequiresPrograms {
-    /// Names commands on the `PATH`, or absolute paths.
+    /// Returns the required programs, as commands on the `PATH` or as absolute paths.
     String[] value();
 
-    /// Enables a test if its programs are installed, or if this process runs as root.
+    /// Enables a test if all required programs are installed, or if this process runs as root.
     final class Condition implements ExecutionCondition {
         @Override
         public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {

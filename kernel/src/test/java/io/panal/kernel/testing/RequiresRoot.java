@@ -11,7 +11,8 @@ import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/// Marks a test that only root can run. It gets the tag `root`, and is skipped with that reason for other users.
+/// Marks a test that only root can run. The test gets the tag `root`, and is skipped with that reason for other
+/// users.
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
 @Inherited

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
+/// Verifies the expiry of a [Deadline] for zero, negative and very long durations.
 class DeadlineTest {
     @Test
     void aDeadlineOfZeroIsOverAtOnce() {

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
+/// Verifies that [HostClock] detects jumps of the wall clock by comparison with the monotonic clock.
 class HostClockTest {
     private Instant wall = Instant.parse("1970-01-01T00:00:30Z");
     private long nanos = Long.MAX_VALUE - 1_000;

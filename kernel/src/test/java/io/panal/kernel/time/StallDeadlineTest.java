@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
+/// Verifies that a [StallDeadline] expires only when a progress counter stops growing.
 class StallDeadlineTest {
     private final AtomicLong progress = new AtomicLong(10);
 

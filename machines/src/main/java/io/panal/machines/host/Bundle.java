@@ -20,19 +20,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// The machine as an OCI bundle. runc creates the namespaces, mounts and control groups in its configuration.
+/// Writes the OCI bundle of a local machine, from which runc creates the namespaces, mounts and cgroups.
 final class Bundle {
-    /// Where the machine's first process has its script.
+    /// The path of the init script inside the machine.
     private static final String INIT_SCRIPT_PATH = "/run/panal-init";
     private static final String SEARCH_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
-    /// The directory of the engine's certificates in the machine; docker-machine uses `/etc/docker` too.
+    /// The directory of the daemon's TLS certificates inside the machine; docker-machine uses `/etc/docker` for
+    /// the same files.
     private static final String CERTIFICATES = "/run/panal-tls";
     private static final long CPU_PERIOD_MICROSECONDS = 100_000;
     private static final long CPU_QUOTA_MICROSECONDS_MIN = 1_000;
-    /// No namespace confines these: they set the host's clock, and change or replace its kernel.
+    /// The capabilities that a machine does not get, because no namespace confines their effects: setting the
+    /// host's clock, and changing or replacing the kernel.
     private static final List<String> DROPPED_CAPABILITIES =
             List.of("CAP_SYS_TIME", "CAP_SYS_MODULE", "CAP_SYS_RAWIO", "CAP_SYS_BOOT");
-    /// Settings of the host's kernel and hardware beside those in `/proc/sys`.
+    /// The paths outside `/proc/sys` that control the host's kernel and hardware, and are therefore read-only in a
+    /// machine.
     private static final List<String> READ_ONLY_HOST_PATHS = List.of(
             "/proc/sysrq-trigger",
             "/proc/acpi",
@@ -57,7 +60,7 @@ final class Bundle {
         this.folder = folder;
     }
 
-    /// The control group's path, relative to the root of each hierarchy.
+    /// Returns the path of a machine's cgroup, relative to the root of each cgroup hierarchy.
     static String cgroupPath(MachineSite site, MachineName name) {
         return "/%s/%s".formatted(site.key(), name);
     }
@@ -102,7 +105,10 @@ final class Bundle {
                                 "devices", devices()));
     }
 
-    /// The settings in `/proc/sys/net` belong to the machine's network namespace, and its daemon changes them.
+    /// Returns the paths of the kernel settings that a machine must not change.
+    ///
+    /// `/proc/sys/net` stays writable, because these settings belong to the machine's network namespace, and the
+    /// daemon changes the settings.
     private static List<String> readOnlyPaths() throws IOException {
         var ofHost = Directories.list(Path.of("/proc/sys")).stream()
                 .filter(group -> !group.endsWith("net"))
@@ -192,7 +198,8 @@ final class Bundle {
             resources.put("cpu", object("quota", quota, "period", CPU_PERIOD_MICROSECONDS));
         }
         if (CgroupPaths.hasController("pids")) {
-            // A machine cannot see all limits of its host, and keeps processes back only from one that it sees.
+            // A machine cannot see all of the host's PID limits, and the daemon can reserve processes only below a
+            // visible limit.
             long configuredLimit = site.limits().machineProcesses();
             long processLimit =
                     configuredLimit > 0 ? configuredLimit : new CgroupShares().processesOfHost().limit() * 3 / 4;
@@ -201,7 +208,7 @@ final class Bundle {
         return resources;
     }
 
-    /// Devices beyond those that runc always creates: the kernel's log, FUSE and tunnels.
+    /// Returns the devices that a machine gets besides runc's defaults: the kernel log, FUSE and TUN.
     private static List<Object> devices() {
         var devices = new ArrayList<>();
         devices.add(device("/dev/kmsg", 1, 11));

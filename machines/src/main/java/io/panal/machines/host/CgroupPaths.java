@@ -19,13 +19,16 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Control groups by their path relative to the root, in each hierarchy of version 1 and in version 2.
+/// Inspects, limits and removes the cgroups of machines, in cgroup v2 and in every hierarchy of cgroup v1. A
+/// cgroup is named by the path relative to the root.
 public final class CgroupPaths {
     private static final Path CGROUP_ROOT = Path.of("/sys/fs/cgroup");
 
     private CgroupPaths() {}
 
-    /// @throws MachineFailure if the host has no control groups, or not those needed for these limits
+    /// Verifies that the host's cgroups can enforce a machine's limits.
+    ///
+    /// @throws MachineFailure if the host has no cgroups, or lacks a needed controller
     static void requireControllers(MachineLimits limits) throws IOException {
         if (!Files.exists(CGROUP_ROOT.resolve("cgroup.controllers")) && !Files.isDirectory(CGROUP_ROOT.resolve("freezer"))) {
             throw new MachineFailure("machines need cgroups, but there are none at /sys/fs/cgroup.  "
@@ -45,6 +48,7 @@ public final class CgroupPaths {
                 .formatted(flag, controller, controller, flag));
     }
 
+    /// Returns whether the host has a cgroup controller, such as `memory` or `pids`.
     public static boolean hasController(String name) throws IOException {
         var unified = CGROUP_ROOT.resolve("cgroup.controllers");
         return Files.exists(unified)
@@ -52,7 +56,7 @@ public final class CgroupPaths {
                 : Files.isDirectory(CGROUP_ROOT.resolve(name));
     }
 
-    /// Whether a living process belongs to this group or a group in it.
+    /// Returns whether a process is alive and belongs to the cgroup or a descendant. A zombie does not count.
     static boolean containsProcess(String cgroup, long pid) throws IOException {
         try {
             if (Files.readString(Path.of("/proc", Long.toString(pid), "stat")).matches("(?s)\\d+ \\(.*\\) [ZX] .*")) {
@@ -68,7 +72,7 @@ public final class CgroupPaths {
         } catch (NoSuchFileException gone) {
             return false;
         } catch (IOException vanished) {
-            // The kernel answers ESRCH if the process ended after we opened the file.
+            // The kernel returns ESRCH if the process exited after the file was opened.
             if (Files.exists(Path.of("/proc", Long.toString(pid)))) {
                 throw vanished;
             }
@@ -76,7 +80,7 @@ public final class CgroupPaths {
         }
     }
 
-    /// The processes of this group and all groups in it, in any hierarchy.
+    /// Returns the PIDs of all processes in a cgroup and the descendants, in any hierarchy.
     static Set<Long> members(String cgroup) throws IOException {
         var members = new TreeSet<Long>();
         for (var hierarchy : hierarchies()) {
@@ -87,7 +91,8 @@ public final class CgroupPaths {
         return members;
     }
 
-    /// Thaws the paused containers in a group: with version 1, a frozen process does not end even on SIGKILL.
+    /// Thaws the paused containers in a cgroup, because in cgroup v1 a frozen process does not exit even on
+    /// SIGKILL.
     static void thaw(String cgroup) throws IOException {
         for (var directory : listDirectoriesBottomUp(CGROUP_ROOT.resolve("freezer").resolve(cgroup.substring(1)))) {
             try {
@@ -110,9 +115,8 @@ public final class CgroupPaths {
         }
     }
 
-    /// What the processes of this group, and of all groups in it, have used and hold.
-    ///
-    /// The kernel's cache of files does not count as held memory.
+    /// Returns the CPU time and the memory of a cgroup, including descendants. The inactive page cache does not
+    /// count as memory.
     static MachineUsage usage(String cgroup) throws IOException {
         CgroupMeter.Reading reading = new CgroupMeter().measure(cgroup);
         return new MachineUsage(reading.cpuNanos(), reading.memoryBytes());
@@ -122,7 +126,7 @@ public final class CgroupPaths {
         return Files.exists(CGROUP_ROOT.resolve("cgroup.controllers"));
     }
 
-    /// Limits everything in a group that exists.
+    /// Sets the memory, CPU and process limits that all machines below an existing cgroup share.
     static void applySharedLimits(String cgroup, SiteLimits limits) throws IOException {
         var together = limits.together();
         if (together.memoryBytes() > 0) {
@@ -143,9 +147,10 @@ public final class CgroupPaths {
         Files.writeString(hierarchy.resolve(cgroup.substring(1)).resolve(setting), value);
     }
 
-    /// Removes a group and all groups in it.
+    /// Removes a cgroup and all descendants. Retries, because the kernel may count exited processes for a moment
+    /// longer.
     ///
-    /// Its processes have ended, but the kernel may still count them for a moment.
+    /// @throws MachineFailure if the cgroup is still in use after `timeout`
     static void remove(String cgroup, Duration timeout) throws IOException {
         var deadline = System.nanoTime() + timeout.toNanos();
         for (var hierarchy : hierarchies()) {
@@ -159,7 +164,7 @@ public final class CgroupPaths {
         }
     }
 
-    /// Removes a group from each hierarchy in which it has neither processes nor groups.
+    /// Removes a cgroup from each hierarchy in which the cgroup has neither processes nor children.
     static void removeUnused(String cgroup) throws IOException {
         for (var hierarchy : hierarchies()) {
             removeIfEmpty(hierarchy.resolve(cgroup.substring(1)));
@@ -170,7 +175,7 @@ public final class CgroupPaths {
         return listDirectoriesBottomUp(directory).stream().allMatch(CgroupPaths::removeIfEmpty);
     }
 
-    /// Directories, deepest first, without those that disappear meanwhile.
+    /// Returns a directory and all subdirectories, deepest first, and skips directories that disappear meanwhile.
     private static List<Path> listDirectoriesBottomUp(Path directory) throws IOException {
         var found = new ArrayList<Path>();
         try (var entries = Files.newDirectoryStream(directory, Files::isDirectory)) {

@@ -7,11 +7,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Directories with everything in them.
+/// Deletes the large directory trees of machines quickly, with `rm`.
 final class DirectoryTrees {
     private DirectoryTrees() {}
 
-    /// Deletes a directory without crossing into other file systems; does nothing if it is missing.
+    /// Deletes a directory tree without crossing into other file systems; does nothing if the directory is
+    /// missing.
     ///
     /// A machine's disk has tens of thousands of files, and `rm` is several times faster than a walk in Java.
     static void delete(Path directory) throws IOException {

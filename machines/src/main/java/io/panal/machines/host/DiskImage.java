@@ -9,7 +9,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/// The image file of a machine with its own disk. It is attached to a loop device while the machine runs.
+/// The disk image file of a machine that has a separate disk. The image is attached to a loop device while the
+/// machine runs.
 record DiskImage(Path file) {
     private static final Duration DETACH_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
@@ -18,9 +19,9 @@ record DiskImage(Path file) {
         return Files.exists(file);
     }
 
-    /// Opens the image's file system through one of its directories.
+    /// Opens the image's mounted file system through a directory inside the machine.
     ///
-    /// @param root the root directory of the machine, which no link in `directory` can leave
+    /// @param root the machine's root directory, which no symlink in `directory` can leave
     /// @throws IOException if the directory is on another disk
     LoopFileSystem openFileSystem(Path root, String directory) throws IOException {
         try (FileHandle handle = FileHandle.resolveInRoot(root, directory)) {
@@ -28,8 +29,10 @@ record DiskImage(Path file) {
         }
     }
 
-    /// Waits until the kernel has detached the image. An earlier mount would get the previous file system again,
-    /// which refuses each access after a power cut.
+    /// Waits until the kernel has detached the image from all loop devices. Mounting sooner would reuse the
+    /// previous file system instance, which rejects every access after a simulated power cut.
+    ///
+    /// @throws MachineFailure if the image is still attached after 60 seconds
     void awaitDetached() throws IOException {
         if (exists() && !Polling.awaitCondition(() -> loopDevices().isEmpty(), DETACH_TIMEOUT, POLL_INTERVAL)) {
             throw new MachineFailure(
@@ -38,7 +41,8 @@ record DiskImage(Path file) {
         }
     }
 
-    /// Lists the image's loop devices as `MAJOR:MINOR`. losetup finds them by inode, so in any mount namespace.
+    /// Lists the image's loop devices as `MAJOR:MINOR`. losetup matches by inode, which works across mount
+    /// namespaces.
     private List<String> loopDevices() throws IOException {
         var listed = HostCommand.run(List.of("losetup", "-nl", "-O", "MAJ:MIN", "-j", file.toString()), "");
         if (listed.status() != 0) {

@@ -10,11 +10,11 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.UUID;
 
-/// The files in `/etc` with a machine's host name and name servers. They are written at each start, because the
-/// host may have moved to another network.
+/// Generates the files in `/etc` that hold a machine's host name and name servers. The files are rewritten at each
+/// start, because the host may have moved to another network.
 public final class EtcFiles {
     static final List<String> NAMES = List.of("hostname", "hosts", "resolv.conf", "machine-id");
-    /// Docker also uses these if all of the host's resolvers are on its own loopback.
+    /// The fallback name servers if all of the host's resolvers are on loopback, as in Docker.
     private static final List<String> PUBLIC_RESOLVERS = List.of("nameserver 8.8.8.8", "nameserver 8.8.4.4");
 
     private EtcFiles() {}
@@ -39,7 +39,8 @@ public final class EtcFiles {
         }
     }
 
-    /// The lines of `resolv.conf` that work inside a machine.
+    /// Returns the content of a machine's `resolv.conf`: the host's settings without loopback resolvers, or else
+    /// public name servers.
     public static String resolvers() throws IOException {
         for (var file : List.of("/etc/resolv.conf", "/run/systemd/resolve/resolv.conf")) {
             if (Files.isReadable(Path.of(file))) {
@@ -52,7 +53,8 @@ public final class EtcFiles {
         return String.join("\n", PUBLIC_RESOLVERS) + "\n";
     }
 
-    /// Machines cannot reach a resolver on the host's loopback.
+    /// Keeps the `search`, `options` and `nameserver` lines of a `resolv.conf`, except resolvers on the host's
+    /// loopback, which machines cannot reach.
     static List<String> withoutLoopbackResolvers(List<String> lines) {
         var kept = new LinkedHashSet<String>();
         for (var line : lines) {

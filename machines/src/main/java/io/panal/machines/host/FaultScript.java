@@ -8,17 +8,22 @@ import io.panal.machines.store.MachineStorage;
 import java.io.IOException;
 import java.util.List;
 
-/// Shell scripts that cause a fault in a running machine and undo it. Both can be repeated.
+/// Injects faults into a running local machine, and undoes the faults, with idempotent shell scripts.
 public final class FaultScript {
     private final MachineSite site;
     private final Machine machine;
 
-    /// @param machine a running machine
+    /// Creates a fault injector for one machine.
+    ///
+    /// @param machine a running local machine
     public FaultScript(MachineSite site, Machine machine) {
         this.site = site;
         this.machine = machine;
     }
 
+    /// Injects a fault: pauses the machine, disconnects or throttles the network, drops packets, or fills the
+    /// disk.
+    ///
     /// @throws MachineFailure if this machine, or this host's kernel, does not support the fault
     public void inject(Fault fault) throws IOException {
         run(
@@ -67,6 +72,9 @@ public final class FaultScript {
                 });
     }
 
+    /// Undoes a fault that [#inject] has injected.
+    ///
+    /// @throws MachineFailure if the machine is not running
     public void clear(Fault fault) throws IOException {
         run(
                 switch (fault) {

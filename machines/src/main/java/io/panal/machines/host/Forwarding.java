@@ -1,18 +1,20 @@
 package io.panal.machines.host;
 
-/// The host's setting to forward packets. The first network of machines, in any storage, turns it on. The last one
-/// restores it, unless something else on the host needs it by then.
+/// Generates the shell code that manages the host's sysctl `net.ipv4.ip_forward`.
+///
+/// The first network of machines, in any storage, enables forwarding. Removing the last network restores the
+/// previous value, unless something else on the host needs forwarding by then.
 final class Forwarding {
-    /// The setting's previous value. Other programs may read the file. It disappears at a reboot, like the setting
-    /// itself.
+    /// The file that saves the previous value of `ip_forward`. Other programs may read the file, which disappears
+    /// at a reboot, like the setting itself.
     private static final String PREVIOUS_VALUE_FILE = "/run/panal-ip-forward";
 
     private static final String IP_FORWARD_FILE = "/proc/sys/net/ipv4/ip_forward";
 
     private Forwarding() {}
 
-    /// Shell lines for the start of a script. They hold a lock until the script ends, so that it notices networks
-    /// that are created at the same time.
+    /// Returns the first shell lines of a script, which take a host-wide lock until the script ends. The script
+    /// then cannot miss a network that is being created concurrently.
     static String lockScript() {
         return """
                 exec 8</run
@@ -20,7 +22,7 @@ final class Forwarding {
                 """;
     }
 
-    /// Shell lines that turn forwarding on.
+    /// Returns the shell lines that save the previous value and enable IP forwarding.
     static String enableScript() {
         return """
                 if [ "$(cat SETTING)" != 1 ]; then
@@ -30,9 +32,11 @@ final class Forwarding {
                 """.replace("SETTING", IP_FORWARD_FILE).replace("FOUND", PREVIOUS_VALUE_FILE);
     }
 
-    /// Shell lines that restore the previous value, unless there is another bridge, tunnel or veth interface, which
-    /// also needs forwarding. The interface of a default route does not count: it connects this host itself if the
-    /// host is a container.
+    /// Returns the shell lines that restore the previous value of `ip_forward`, unless another bridge, tunnel or
+    /// veth interface still needs forwarding.
+    ///
+    /// The interface of a default route does not count, because that veth is the uplink of a host that is itself a
+    /// container.
     static String restoreScript() {
         return """
                 if [ -e FOUND ]; then

@@ -12,16 +12,16 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 
-/// Runs programs of the host and waits for their end.
+/// Runs programs and shell scripts on the host, and waits for the exit.
 public final class HostCommand {
     private HostCommand() {}
 
-    /// Runs a program with the given input and collects its output.
+    /// Runs a program with `input` as stdin, and returns the exit status, stdout and stderr.
     public static CommandResult run(List<String> arguments, String input) throws IOException {
         return awaitResult(arguments, builder(arguments).start(), input);
     }
 
-    /// Runs a program with a file as its input.
+    /// Runs a program with a file as stdin, and returns the exit status, stdout and stderr.
     public static CommandResult run(List<String> arguments, Path input) throws IOException {
         return awaitResult(
                 arguments, builder(arguments).redirectInput(input.toFile()).start(), "");
@@ -51,16 +51,19 @@ public final class HostCommand {
         }
     }
 
-    /// The program's path, or its bare name if it is not found, so that the error message contains the name.
+    /// Returns a program's absolute path from the search path. Returns the bare name if the program is missing, so
+    /// that the later error message names the program.
     public static String resolveProgram(String program) {
         return program.startsWith("/")
                 ? program
                 : Programs.find(program).map(Path::toString).orElse(program);
     }
 
-    /// Runs a shell script. If it fails, the exception's message is the script's output.
+    /// Runs a shell script by passing the script to the shell's stdin.
     ///
-    /// @param failureMessage describes the failed step to the user: "the machine cannot be started"
+    /// @param failureMessage the beginning of the error message for the user, such as "the machine cannot be
+    ///     started"
+    /// @throws MachineFailure with the script's output if the exit status is not zero
     public static void script(String failureMessage, List<String> shell, String script) throws IOException {
         var result = run(shell, script);
         if (result.status() != 0) {
@@ -69,7 +72,7 @@ public final class HostCommand {
         }
     }
 
-    /// Quotes a word for the shell.
+    /// Quotes a value as a single word for a POSIX shell.
     public static String shellQuote(Object text) {
         return "'" + text.toString().replace("'", "'\\''") + "'";
     }

@@ -8,19 +8,22 @@ import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Keeps from a new machine what not every user of the host may read: password hashes, keys, services' data.
+/// Hides the host's files that are not world-readable from a new machine: password hashes, keys and the data of
+/// services.
 ///
-/// A search of the whole disk would take minutes, so only settings are searched to any depth.
+/// Searching the whole disk would take minutes, so only configuration directories are searched to any depth.
 final class HostSecrets {
-    /// Large, and without secrets.
+    /// The directories that the search for secrets skips, because the directories are large and hold no secrets.
     private static final List<String> UNSEARCHED_DIRECTORIES = List.of("/usr", "/nix", "/snap", "/var/lib/apt", "/var/lib/dpkg");
 
     private HostSecrets() {}
 
-    /// Shell commands that cover the secrets in the overlay's directory `$upper`, before it is mounted.
+    /// Returns the shell commands that hide the host's secrets with whiteouts in the overlay's directory `$upper`,
+    /// before the overlay is mounted.
     ///
-    /// @param hidden directories that are covered already, relative to the root
-    /// @param needed absolute paths without links; they and the directories above them stay
+    /// @param hidden the directories that are already hidden, relative to the root
+    /// @param needed the absolute paths, without symlinks, that must stay visible along with their parent
+    ///     directories
     static String whiteoutScript(Collection<String> hidden, List<Path> needed) {
         var skipped = Stream.of(
                         UNSEARCHED_DIRECTORIES.stream(),
@@ -47,10 +50,10 @@ final class HostSecrets {
                 """.formatted(findPathTest(skipped), findPathTest(above));
     }
 
-    /// Shell commands for the mounted overlay `$root`: private directories are empty, and no account has a
-    /// password.
+    /// Returns the shell commands that create harmless placeholders in the mounted overlay `$root`: empty private
+    /// directories, a `sudoers` file, and shadow files without passwords.
     ///
-    /// `su`, `sudo` and the installation of packages need these files.
+    /// `su`, `sudo` and package installation need these files.
     static String placeholderScript() {
         return """
                 (
@@ -65,6 +68,7 @@ final class HostSecrets {
                 """;
     }
 
+    /// Builds a test for `find` that matches any of the paths.
     private static String findPathTest(List<String> paths) {
         var tests = paths.stream().distinct().map(path -> "-path " + shellQuote(path)).toList();
         return "\\( %s \\)".formatted(String.join(" -o ", tests));

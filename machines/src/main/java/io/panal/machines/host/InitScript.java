@@ -1,17 +1,19 @@
 package io.panal.machines.host;
 
-/// A machine's first process. It is a shell script, which needs 2 MB; a second Java process would need 40.
+/// Generates the init process (PID 1) of a local machine. The init is a shell script, which needs 2 MB; a second
+/// Java process would need 40 MB.
 ///
-/// It keeps the daemon running and collects orphans (every `wait` of a POSIX shell collects any child). On SIGTERM
-/// it stops the daemon first and then everything else, like a host that shuts down.
+/// The script restarts the daemon and reaps orphans (every `wait` of a POSIX shell reaps any child). On SIGTERM
+/// the script stops the daemon first and then everything else, like a host that shuts down.
 public final class InitScript {
     private InitScript() {}
 
-    /// The maximum time for processes to end after the daemon, in tenths of a second: docker's default of ten
-    /// seconds.
+    /// The time that other processes get to exit after the daemon has stopped, in tenths of a second: docker's
+    /// default of ten seconds.
     private static final int GRACE_TENTHS = 100;
 
-    /// Marks each end of the daemon in the log, which is all that the script can tell its host.
+    /// The text that the init script logs at each exit of the daemon. The log is the script's only channel to the
+    /// host.
     public static final String DAEMON_ENDED = "the daemon ended";
 
     static String text() {

@@ -23,12 +23,13 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/// One machine in this host's kernel. It is found by its name, so nothing depends on the memory of an earlier
-/// process.
+/// Manages the processes and kernel objects of one local machine. Everything is found by the machine's name, so
+/// nothing depends on the memory of an earlier process.
 ///
-/// The caller holds the machine's lock when it calls a method that changes something.
+/// The caller must hold the machine's lock for any method that changes something.
 public final class LocalHost {
-    /// The daemon's own stop timeout plus docker's timeout for containers, with reserves for a busy host.
+    /// The longest wait for a graceful shutdown: the daemon's stop timeout plus docker's timeout for containers,
+    /// with a margin for a busy host.
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(40);
     private static final Duration KILL_TIMEOUT = Duration.ofSeconds(10);
 
@@ -38,15 +39,16 @@ public final class LocalHost {
     private final MachineName name;
     private final MachineFolder folder;
 
+    /// Creates a handle for a local machine, which need not be running or exist.
     public LocalHost(MachineSite site, MachineName name, MachineFolder folder) {
         this.site = site;
         this.name = name;
         this.folder = folder;
     }
 
-    /// The id of the machine's first process on the host.
+    /// Returns the host PID of the machine's init process.
     ///
-    /// Another process may have the stored id by now, so the process must also be in the machine's control group.
+    /// The stored PID may have been reused, so the process must also be in the machine's cgroup.
     ///
     /// @return empty if the machine is not running
     public OptionalLong initPid() throws IOException {
@@ -61,7 +63,8 @@ public final class LocalHost {
         }
     }
 
-    /// Creates bundle and namespaces and starts the first process. Removes first what a crash left behind.
+    /// Creates the machine's bundle and namespaces, and starts the init process. First removes the leftovers of a
+    /// crash.
     public void start(Machine machine) throws IOException {
         CgroupPaths.requireControllers(site.limits().together());
         killAndCleanUp();
@@ -81,7 +84,8 @@ public final class LocalHost {
                     "machine \"%s\" cannot be started".formatted(name),
                     List.of("unshare", "--mount", "--propagation", "private", "/bin/sh", "-e"),
                     new StartScript(site, machine, folder).text());
-            // Only now: the kernel forgets the limits of the storage's group whenever no machine is left in it.
+            // Apply the shared limits after each start: the storage's cgroup and its limits vanish whenever no
+            // machine is left.
             CgroupPaths.applySharedLimits("/" + site.key(), site.limits());
         } catch (IOException failure) {
             killAndCleanUp();
@@ -89,7 +93,8 @@ public final class LocalHost {
         }
     }
 
-    /// Asks the first process to shut down, and kills it if it has not ended after forty seconds.
+    /// Sends SIGTERM to the machine's init process, kills the machine if the shutdown takes more than forty
+    /// seconds, and removes the kernel objects.
     public void stop() throws IOException {
         var process = initPid();
         if (process.isPresent()) {
@@ -99,9 +104,10 @@ public final class LocalHost {
         killAndCleanUp();
     }
 
-    /// Stops all processes, and discards what they have not flushed to the machine's own disk. Does nothing to a
-    /// machine that shares the host's disk. The caller must [#killAndCleanUp] the machine afterwards, also after a
-    /// failure.
+    /// Simulates a power cut of the machine's disk: suspends all processes, and discards the writes that were not
+    /// fsynced. Does nothing if the machine shares the host's disk.
+    ///
+    /// The caller must call [#killAndCleanUp] afterwards, even after a failure.
     public void cutDiskPower() throws IOException {
         var image = new DiskImage(folder.image());
         var process = initPid();
@@ -119,7 +125,7 @@ public final class LocalHost {
         }
     }
 
-    /// Sends SIGSTOP to all processes, so that none reacts to the errors of its disk.
+    /// Sends SIGSTOP to all processes of the machine, so that no process reacts to the disk errors.
     private void suspendProcesses() throws IOException {
         for (long member : CgroupPaths.members(cgroupPath())) {
             try {
@@ -130,7 +136,8 @@ public final class LocalHost {
         }
     }
 
-    /// Kills all processes of the machine at once and removes its kernel objects. Can be repeated.
+    /// Kills all processes of the machine immediately, and removes the cgroup and the run directory. Keeps the
+    /// disk. Idempotent.
     public void killAndCleanUp() throws IOException {
         awaitStartScript();
         var process = initPid();
@@ -153,19 +160,22 @@ public final class LocalHost {
         });
     }
 
-    /// runc makes the storage's control group before the machine's, and fails if it is removed in between. So it
-    /// stays while any machine has a run directory; this lock covers that check and the making of such a directory.
+    /// Returns the lock file that guards the removal of the storage's parent cgroup.
+    ///
+    /// runc creates the storage's cgroup before the machine's, and fails if the parent is removed in between. The
+    /// parent therefore stays while any machine has a run directory; the lock covers that check and the creation
+    /// of such a directory.
     private Path cgroupLock() {
         return site.runDirectory().resolve("group.lock");
     }
 
-    /// Removes the machine's disk and everything else that belongs to it.
+    /// Kills the machine, and deletes the machine's folder, including the disk.
     public void delete() throws IOException {
         killAndCleanUp();
         DirectoryTrees.delete(folder.path());
     }
 
-    /// Removes the veth interface of a stopped machine from the bridge now; the kernel would do it later.
+    /// Deletes a stopped machine's veth interface from the bridge immediately; the kernel would do so only later.
     public static void unplug(Machine machine) throws IOException {
         var cable = MachineBridge.hostVethName(machine.address());
         if (MachineBridge.exists(cable)) {
@@ -173,17 +183,18 @@ public final class LocalHost {
         }
     }
 
-    /// Runs a program in the machine as root and collects its output.
+    /// Runs a program inside the machine as root, and returns the exit status and the output.
     public CommandResult execute(List<String> arguments) throws IOException {
         var command = new ArrayList<>(execPrefix(false, List.of()));
         command.addAll(arguments);
         return HostCommand.run(command, "");
     }
 
-    /// The command of this host that enters the machine. Append the program and its arguments.
+    /// Returns the `runc exec` command prefix that enters the machine. The caller appends the program and the
+    /// arguments.
     ///
-    /// @param terminal    whether the program gets its own terminal, connected to the caller's
-    /// @param environment entries of the form `NAME=value`
+    /// @param terminal whether the program gets a terminal that is connected to the caller's terminal
+    /// @param environment the environment variables, each as `NAME=value`
     public List<String> execPrefix(boolean terminal, List<String> environment) {
         var runc = StartScript.runcStateDirectory(site, name).toString();
         var entry = new ArrayList<>(List.of(HostCommand.resolveProgram("runc"), "--root", runc, "exec", "--cwd", "/root"));
@@ -197,12 +208,13 @@ public final class LocalHost {
         return entry;
     }
 
-    /// Processor time and memory that the machine uses.
+    /// Returns the CPU time and the memory that the machine uses.
     public MachineUsage usage() throws IOException {
         return CgroupPaths.usage(cgroupPath());
     }
 
-    /// The shell script of a killed command may still be starting the machine.
+    /// Waits up to 60 seconds for a running start script to end. The script of a killed command may still be
+    /// starting the machine.
     private void awaitStartScript() throws IOException {
         var lock = StartScript.lockFile(site, name);
         if (Files.exists(lock)) {
@@ -224,22 +236,24 @@ public final class LocalHost {
         return Bundle.cgroupPath(site, name);
     }
 
-    /// Creates the network of the machines. The caller holds the storage's lock.
+    /// Creates the bridge and the NAT rules for a subnet of machines, if missing. The caller must hold the
+    /// storage's lock.
     public static void ensureNetwork(MachineSite site, MachineSubnet subnet) throws IOException {
         new MachineBridge(site, subnet).ensure();
     }
 
-    /// The name of a network's bridge.
+    /// Returns the interface name of the bridge for a subnet of machines.
     public static String bridge(MachineSite site, MachineSubnet subnet) {
         return new MachineBridge(site, subnet).name();
     }
 
-    /// The name of the host's end of a machine's veth interface.
+    /// Returns the name of the host's end of a machine's veth pair.
     public static String hostVethName(Machine machine) {
         return MachineBridge.hostVethName(machine.address());
     }
 
-    /// Removes the storage's networks except those in use. The caller holds the storage's lock.
+    /// Removes the storage's bridges and NAT rules, except for the subnets in `used`. The caller must hold the
+    /// storage's lock.
     public static void removeNetworks(MachineSite site, Set<MachineSubnet> used) throws IOException {
         MachineBridge.removeUnused(site, used);
     }
@@ -249,7 +263,8 @@ public final class LocalHost {
         DirectoryTrees.delete(site.runDirectory());
     }
 
-    /// Removes what the machines shared, after the last one. An authority without certificates has no use.
+    /// Deletes the shared CA and the empty storage directories after the last machine has been removed. A CA
+    /// without issued certificates has no use.
     public static void removeShared(MachineStorage storage) throws IOException {
         DirectoryTrees.delete(storage.certificates());
         for (var directory : List.of(storage.path().resolve("machines"), storage.path())) {
@@ -259,7 +274,8 @@ public final class LocalHost {
         }
     }
 
-    /// Runs an empty script, and reads this host's mounts and capabilities.
+    /// Runs an empty script, and reads this host's mounts and capabilities, only to load the classes for the JVM's
+    /// class cache.
     public static void warmUp() throws IOException {
         HostCommand.script("rehearsal", List.of("/bin/sh", "-e"), ":\n");
         MachineMounts.current().pathsToBindMount(List.of(Path.of("/")), Path.of("/"));

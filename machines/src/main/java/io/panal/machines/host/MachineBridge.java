@@ -15,10 +15,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// The bridge of one network of machines with the host's address on it, and the address translation for connections
-/// to the outside. Machines do not reach those of another network, such as another student's.
+/// Manages the bridge of one subnet of machines, with the host's address and NAT for outgoing connections.
+/// Machines cannot reach the machines of another subnet, such as another student's.
 ///
-/// Its name contains the network's address, and its alias the storage that owns it.
+/// The bridge's name contains the network address, and the interface alias names the owning storage.
 final class MachineBridge {
     private static final Path INTERFACES = Path.of("/sys/class/net");
 
@@ -30,12 +30,12 @@ final class MachineBridge {
         this.subnet = subnet;
     }
 
-    /// `panal-c0a84200` for 192.168.66.0.
+    /// Returns the bridge's interface name, such as `panal-c0a84200` for 192.168.66.0.
     String name() {
         return "panal-" + subnet.network().hex();
     }
 
-    /// The host's end of a machine's veth interface.
+    /// Returns the name of the host's end of the veth pair for the machine with this address.
     static String hostVethName(Address address) {
         return "panal" + address.hex();
     }
@@ -44,10 +44,12 @@ final class MachineBridge {
         return Files.exists(INTERFACES.resolve(networkInterface));
     }
 
-    /// Creates bridge and translation unless they exist. A reload of the host's firewall may have removed the
-    /// translation, or brought back that of networks which no longer exist.
+    /// Creates the bridge and the NAT rules, if missing. A reload of the host's firewall may have removed the
+    /// rules, or restored the rules of networks that no longer exist.
     ///
-    /// The caller holds the storage's lock.
+    /// The caller must hold the storage's lock.
+    ///
+    /// @throws MachineFailure if another storage uses the subnet, or the subnet overlaps an address of the host
     void ensure() throws IOException {
         var owner = readOwnerAlias(name());
         if (owner.isPresent()) {
@@ -66,7 +68,7 @@ final class MachineBridge {
                 tableScript() + (owner.isPresent() ? "" : bridgeScript()));
     }
 
-    /// Removes this storage's bridges and their translation, except those of the given networks.
+    /// Removes this storage's bridges and NAT rules, except for the subnets in `used`.
     static void removeUnused(MachineSite site, Set<MachineSubnet> used) throws IOException {
         var alias = alias(site);
         var kept = used.stream()
@@ -87,6 +89,7 @@ final class MachineBridge {
         return "panal machines in " + site.storage();
     }
 
+    /// Returns the alias of an interface, which names the owning storage; empty if the interface does not exist.
     private static Optional<String> readOwnerAlias(String name) throws IOException {
         try {
             return Optional.of(Files.readString(INTERFACES.resolve(name).resolve("ifalias"))
@@ -113,7 +116,10 @@ final class MachineBridge {
         }
     }
 
-    /// Takes the lock, under which every table of machines has its bridge.
+    /// Returns the shell lines that delete the nf_tables tables of vanished bridges, and create this subnet's
+    /// table if missing.
+    ///
+    /// The lines first take the host-wide lock, under which every valid table has a bridge.
     String tableScript() {
         return Forwarding.lockScript() + fillPlaceholders("""
                 for hex in $(nft list tables ip | sed -n 's/^table ip panal_\\([0-9a-f]\\{8\\}\\)$/\\1/p'); do
@@ -169,7 +175,10 @@ final class MachineBridge {
                 .replace("ALIAS", HostCommand.shellQuote(alias(site)));
     }
 
-    /// The bridge is removed last: while it exists, an interrupted removal is found and repeated.
+    /// Returns the shell script that removes a bridge with the firewall rules and veth interfaces.
+    ///
+    /// The bridge is removed last, because an interrupted removal is detected and repeated as long as the bridge
+    /// exists.
     private static String removeScript(String name) {
         return Forwarding.lockScript() + """
                 case "$(iptables -w 5 -S FORWARD 2>/dev/null)" in

@@ -10,16 +10,19 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// Which of the host's files a machine sees through the overlay, and which must be mounted or hidden.
+/// Decides which of the host's paths a local machine sees through the root overlay, and which paths must be
+/// bind-mounted or hidden.
 ///
 /// An overlay's lower layer does not include other mounted file systems.
 final class MachineMounts {
     private static final Path ROOT = Path.of("/");
-    /// Programs and libraries. They are mounted if the host has them on separate file systems.
+    /// The directories of programs and libraries, which are bind-mounted if the host keeps the directories on
+    /// separate file systems.
     private static final List<Path> SYSTEM_DIRECTORIES = Stream.of("/usr", "/opt", "/nix", "/bin", "/sbin", "/lib", "/lib64")
             .map(Path::of)
             .toList();
-    /// The host's secrets, its users' files, and the data of other engines.
+    /// The host's directories that are empty in a machine: secrets, users' files, and the data of other container
+    /// engines.
     private static final List<String> HIDDEN = List.of(
             "root",
             "home",
@@ -44,7 +47,7 @@ final class MachineMounts {
             "var/log",
             "var/spool",
             "var/tmp");
-    /// New file systems in every machine.
+    /// The paths at which every machine gets a new file system instead of the host's content.
     private static final List<Path> PRIVATE_MOUNT_POINTS =
             Stream.of("/run", "/tmp", "/dev", "/proc", "/sys").map(Path::of).toList();
 
@@ -68,7 +71,8 @@ final class MachineMounts {
                 .toList());
     }
 
-    /// Directories that are empty in a new machine, relative to the root.
+    /// Returns the host's directories that appear empty in a new machine, relative to the root. Adds the machine
+    /// storage, unless the storage is invisible anyway.
     static Set<String> hiddenDirectories(Path storage) throws IOException {
         var hidden = new TreeSet<>(HIDDEN);
         var isHidden = HIDDEN.stream().map(ROOT::resolve).anyMatch(storage::startsWith)
@@ -79,7 +83,8 @@ final class MachineMounts {
         return hidden;
     }
 
-    /// A private directory around a storage may hold other storages, and keys to them.
+    /// Returns the outermost ancestor of the storage that is not world-readable, or else the storage itself. Such
+    /// a directory may hold other storages and their keys.
     private static Path outermostPrivate(Path storage) throws IOException {
         var path = ROOT;
         for (var name : storage) {
@@ -91,8 +96,8 @@ final class MachineMounts {
         return path;
     }
 
-    /// Host paths to mount read-only at the same place: wanted paths that the overlay does not show, and system
-    /// directories that are separate mounts. Paths inside other returned paths are omitted.
+    /// Returns the host paths to bind-mount read-only at the same location: desired paths that the overlay does
+    /// not show, and system directories that are separate mounts. Paths inside other returned paths are omitted.
     List<Path> pathsToBindMount(List<Path> desired, Path storage) throws IOException {
         var bind = new TreeSet<Path>();
         for (var path : desired) {
@@ -120,7 +125,8 @@ final class MachineMounts {
         return mountPoints.stream().filter(path::startsWith).findFirst().orElse(ROOT);
     }
 
-    /// The kernel writes space, tab, newline and backslash as three octal digits.
+    /// Decodes a path from `mountinfo`, where the kernel writes space, tab, newline and backslash as octal
+    /// escapes.
     private static String unescape(String text) {
         return text.replace("\\040", " ")
                 .replace("\\011", "\t")

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/// The capabilities of this process. A machine's root cannot have more.
+/// Reads the effective Linux capabilities of this process, which are the upper limit for a machine's root user.
 final class OwnCapabilities {
     /// The capabilities' names, in the order of the kernel's numbers (include/uapi/linux/capability.h).
     private static final List<String> NAMES = List.of(
@@ -64,6 +64,7 @@ final class OwnCapabilities {
         throw new IOException("/proc/self/status names no capabilities");
     }
 
+    /// Returns the names of the capabilities in a bit mask, such as `CAP_CHOWN`.
     static List<String> namesOf(long mask) {
         return IntStream.range(0, NAMES.size())
                 .filter(number -> ((mask >> number) & 1) == 1)

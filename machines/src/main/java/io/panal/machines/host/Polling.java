@@ -5,17 +5,20 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
 
-/// The pause between two checks of something that the kernel does not announce.
+/// Sleeps between the checks of a polling loop, for state changes about which the kernel sends no notification.
 public final class Polling {
     private static final Duration SHORT_INTERVAL = Duration.ofMillis(5);
 
     private Polling() {}
 
+    /// Sleeps for 5 ms, the interval for polling local state.
     static void sleepBriefly() throws InterruptedIOException {
         sleep(SHORT_INTERVAL);
     }
 
-    /// For checks over a network.
+    /// Sleeps for the given interval between two checks, typically checks over a network.
+    ///
+    /// @throws InterruptedIOException if the thread is interrupted; the interrupt flag stays set
     public static void sleep(Duration duration) throws InterruptedIOException {
         try {
             Thread.sleep(duration);
@@ -27,12 +30,15 @@ public final class Polling {
         }
     }
 
-    /// Something that is checked again and again.
+    /// A condition that is polled repeatedly, and whose check may do IO.
     public interface Condition {
+        /// Checks the condition once, and returns whether the condition is met.
         boolean holds() throws IOException;
     }
 
-    /// @return whether the condition held in time
+    /// Polls a condition until the condition is met or the timeout expires.
+    ///
+    /// @return true if the condition was met in time
     public static boolean awaitCondition(Condition condition, Duration timeout, Duration pollInterval) throws IOException {
         Deadline deadline = Deadline.after(timeout);
         while (!condition.holds()) {

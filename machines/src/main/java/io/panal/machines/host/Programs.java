@@ -6,13 +6,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Finds programs of the host, even if root's path lacks their directory, as after a plain `su`.
+/// Locates executables on the host, even if root's `PATH` lacks the system directories, as after a plain `su`.
 final class Programs {
     private static final List<String> SYSTEM_DIRECTORIES = List.of("/usr/local/sbin", "/usr/sbin", "/sbin", "/usr/bin", "/bin");
 
     private Programs() {}
 
-    /// The path of a program. The caller's own PATH comes first.
+    /// Returns the path of an executable, or empty if the program is not installed. Searches the caller's `PATH`
+    /// first, then the system directories.
     static Optional<Path> find(String program) {
         return searchDirectories().stream()
                 .map(directory -> Path.of(directory, program))
@@ -20,7 +21,8 @@ final class Programs {
                 .findFirst();
     }
 
-    /// A PATH for programs, and for the programs that they start.
+    /// Returns the `PATH` value for child processes and their descendants: the caller's absolute directories,
+    /// followed by the system directories.
     static String searchPath() {
         return String.join(":", searchDirectories());
     }

@@ -14,9 +14,9 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// What a host needs to run machines.
+/// Checks that this host has the programs, privileges and file system that are needed to run machines.
 public final class Requirements {
-    /// Maps programs to Debian packages.
+    /// Maps each program that the local driver needs to the Debian package that provides the program.
     private static final Map<String, String> LOCAL_DRIVER_PROGRAMS = new TreeMap<>(Map.of(
             "containerd", "containerd",
             "runc", "runc",
@@ -41,8 +41,9 @@ public final class Requirements {
         return List.copyOf(packages);
     }
 
-    /// @throws MachineFailure if this host lacks something that the machine's driver needs; the message says what
-    /// to do
+    /// Verifies that this host can run a machine with the plan's driver.
+    ///
+    /// @throws MachineFailure if the host lacks something that the driver needs; the message gives the remedy
     public static void check(MachineStorage storage, MachinePlan plan) throws IOException {
         switch (plan.driver()) {
             case Driver.Local local -> checkLocal(storage, local.limits());
@@ -54,11 +55,12 @@ public final class Requirements {
         }
     }
 
-    /// Whether this host has a program.
+    /// Returns whether an executable with this name is in `PATH` or in a system directory of this host.
     public static boolean hasProgram(String program) {
         return Programs.find(program).isPresent();
     }
 
+    /// Returns the programs that a virtual machine needs on the host, each mapped to the providing Debian package.
     private static Map<String, String> requiredPrograms(Driver.Virtual machine) {
         var programs = new TreeMap<>(Map.of("ssh", "openssh-client", "ip", "iproute2", "nft", "nftables"));
         if (machine.image().isEmpty()) {
@@ -71,6 +73,9 @@ public final class Requirements {
         return programs;
     }
 
+    /// Fails with an `apt-get install` hint if a program is missing.
+    ///
+    /// @param programs the Debian package of each required program, by program name
     private static void requirePrograms(Map<String, String> programs) throws MachineFailure {
         var packages = missingPackages(programs);
         if (!packages.isEmpty()) {
@@ -80,6 +85,8 @@ public final class Requirements {
         }
     }
 
+    /// Verifies the requirements of the local driver: programs, cgroups, and a storage file system other than
+    /// overlay, NFS or 9p.
     private static void checkLocal(MachineStorage storage, MachineLimits limits) throws IOException {
         requirePrograms(LOCAL_DRIVER_PROGRAMS);
         CgroupPaths.requireControllers(limits);
@@ -97,6 +104,7 @@ public final class Requirements {
         }
     }
 
+    /// Rejects a storage path with characters that are unsafe in the options of an overlay mount.
     private static void checkPath(MachineStorage storage) throws MachineFailure {
         var path = storage.path().toString();
         if (!path.matches("[A-Za-z0-9/._@+-]+")) {
@@ -106,7 +114,9 @@ public final class Requirements {
         }
     }
 
-    /// @throws MachineFailure unless this process runs as root
+    /// Verifies that this process runs as root, which machines need for namespaces, mounts and cgroups.
+    ///
+    /// @throws MachineFailure if the UID is not 0
     public static void requireRoot() throws IOException {
         if (!Integer.valueOf(0).equals(Files.getAttribute(Path.of("/proc/self"), "unix:uid"))) {
             throw new MachineFailure(

@@ -13,10 +13,12 @@ import java.util.ArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The steps that start a machine, as one shell script in its own mount namespace. So the machine's mounts never
-/// appear on the host, and disappear with the machine's last process.
+/// Generates the shell script that starts a local machine.
+///
+/// The script runs in a separate mount namespace, so the machine's mounts never appear on the host, and disappear
+/// with the machine's last process.
 final class StartScript {
-    /// Where `setup/host.sh` puts it.
+    /// The path where `setup/host.sh` unpacks the `docker` CLI from Debian's package.
     private static final Path PACKAGED_CLIENT = Path.of("/var/cache/panal/docker-client/usr/bin/docker");
 
     private final MachineSite site;
@@ -41,11 +43,14 @@ final class StartScript {
         return runDirectory(site, name).resolve("pid");
     }
 
-    /// The script holds this lock until it ends, even if its caller was killed.
+    /// Returns the file that the start script locks while running. The script holds the lock until exit, even if
+    /// the caller was killed.
     static Path lockFile(MachineSite site, MachineName name) {
         return runDirectory(site, name).resolve("starting");
     }
 
+    /// Returns the whole script, which takes the start lock, mounts the disk and the root file system, and starts
+    /// the init process.
     String text() throws IOException {
         return """
                 # The lock outlives a caller that was killed: nobody clears a machine that is still being made.
@@ -54,6 +59,8 @@ final class StartScript {
                 %s%s%s""".formatted(shellQuote(lockFile(site, machine.name())), diskCommands(), rootFileSystemCommands(), initProcessCommands());
     }
 
+    /// Returns the shell commands that create the machine's disk directories, on a loop-mounted ext4 image if the
+    /// disk size is limited.
     private String diskCommands() {
         var bytes = machine.plan().limits().diskBytes();
         var image = bytes == 0
@@ -71,9 +78,13 @@ final class StartScript {
         return image + "mkdir -p %s %s %s\n".formatted(shellQuote(folder.upper()), shellQuote(folder.work()), shellQuote(folder.data()));
     }
 
-    /// A directory created over a whiteout in the overlay is opaque: files of the host never appear in it.
+    /// Returns the shell commands that mount the machine's root file system as an overlay on the host's `/`, with
+    /// private host directories hidden.
     ///
-    /// Only the first start changes files in the machine, because later its user's links would lead to this host's.
+    /// A directory created over a whiteout is opaque, so the host's files never appear there.
+    ///
+    /// Only the first start modifies files in the machine, because later the machine's user could have planted
+    /// symlinks to files of this host.
     private String rootFileSystemCommands() throws IOException {
         var directories = MachineMounts.hiddenDirectories(site.storage());
         var hidden = directories.stream().map(HostCommand::shellQuote).collect(Collectors.joining(" "));
@@ -115,7 +126,8 @@ final class StartScript {
                         HostSecrets.placeholderScript());
     }
 
-    /// `docker` is the host's client, or the one that the launcher took from Debian's package, or `panal`.
+    /// Returns the shell command that provides `docker` inside the machine. The first choice is the host's CLI,
+    /// which needs no symlink, then the CLI that the launcher took from Debian's package, then `panal`.
     private static String dockerSymlinkCommand() {
         if (Stream.of("/usr/local/bin/docker", "/usr/bin/docker", "/bin/docker")
                 .anyMatch(path -> Files.isExecutable(Path.of(path)))) {
@@ -125,6 +137,8 @@ final class StartScript {
         return "mkdir -p \"$root/usr/local/bin\" && ln -sfn %s \"$root/usr/local/bin/docker\"".formatted(client);
     }
 
+    /// Returns the shell commands that create the machine's runc container, connect the container to the bridge
+    /// with a veth pair, and start the init process.
     private String initProcessCommands() {
         var address = machine.address();
         var subnet = machine.plan().subnet().orElseThrow();

@@ -1,7 +1,7 @@
-/// Machines in the kernel: bundle, namespaces, control groups, bridge and address translation.
+/// Builds local machines from this host's kernel objects: an OCI bundle, namespaces, cgroups, a bridge and NAT.
 ///
-/// **Invariant:** the name of every kernel object contains the storage and the machine, so it can be found after a
-/// crash.
+/// **Invariant:** the name of every kernel object identifies the storage and the machine, so that the object can
+/// be found after a crash.
 @NullMarked
 package io.panal.machines.host;
 

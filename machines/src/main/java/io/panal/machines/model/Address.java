@@ -2,9 +2,9 @@ package io.panal.machines.model;
 
 import io.panal.core.model.Ipv4Addresses;
 
-/// An IPv4 address.
+/// The IPv4 address of a machine or of a machine network.
 ///
-/// @param bits the 32 bits, in the low half
+/// @param bits the address as an unsigned 32-bit number
 public record Address(long bits) implements Comparable<Address> {
     public Address {
         if (bits < 0 || bits > 0xffff_ffffL) {
@@ -12,7 +12,9 @@ public record Address(long bits) implements Comparable<Address> {
         }
     }
 
-    /// Reads dotted decimal notation.
+    /// Parses an address in dotted decimal notation, without a prefix length.
+    ///
+    /// @throws MachineFailure if the string is not an IPv4 address
     public static Address parse(String text) throws MachineFailure {
         long bits = Ipv4Addresses.parse(text);
         if (bits == Ipv4Addresses.INVALID || text.contains("/")) {
@@ -21,12 +23,13 @@ public record Address(long bits) implements Comparable<Address> {
         return new Address(bits);
     }
 
-    /// Eight hexadecimal digits: short enough for an interface's name.
+    /// Formats the address as eight hexadecimal digits, which is short enough for a network interface name.
     public String hex() {
         return "%08x".formatted(bits);
     }
 
-    /// A locally administered MAC address. It stays the same after restarts, so neighbours' caches stay correct.
+    /// Returns a locally administered MAC address derived from this IP address. The MAC address is stable across
+    /// restarts, so the ARP caches of neighbours stay correct.
     public String macAddress() {
         return "02:70:%02x:%02x:%02x:%02x".formatted(octet(24), octet(16), octet(8), octet(0));
     }

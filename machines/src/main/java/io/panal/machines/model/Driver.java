@@ -1,11 +1,12 @@
 package io.panal.machines.model;
 
-/// What a machine consists of. docker-machine calls this a driver.
+/// Describes how a machine is provided: as local namespaces, an existing server or a virtual machine. The term
+/// comes from docker-machine.
 public sealed interface Driver {
-    /// The name in `--driver` and in `ls`.
+    /// Returns the driver name that `--driver` accepts and `panal machine ls` prints.
     String name();
 
-    /// Namespaces on this host.
+    /// The driver for a machine that consists of Linux namespaces on this host.
     record Local(MachineSubnet subnet, MachineLimits limits) implements Driver {
         public static final String NAME = "local";
 
@@ -15,10 +16,10 @@ public sealed interface Driver {
         }
     }
 
-    /// An existing server.
+    /// The driver for an existing server that is reached by SSH.
     ///
-    /// @param software the Debian package to install there; empty to use the installed Panal, or a package found on
-    /// this host
+    /// @param software the path of the Debian package to install on the server; empty to use the Panal already
+    ///     installed there, or else a package found on this host
     record Generic(Address address, SshLogin login, String software) implements Driver {
         public static final String NAME = "generic";
 
@@ -28,10 +29,10 @@ public sealed interface Driver {
         }
     }
 
-    /// A virtual machine on this host.
+    /// The driver for a virtual machine on this host.
     ///
-    /// @param image    a disk with cloud-init to start from; empty for a disk with Debian that Panal creates
-    /// @param software the software, as for an existing server
+    /// @param image the disk image with cloud-init to boot from; empty for a Debian image that Panal creates
+    /// @param software the path of the Debian package to install, as in [Generic]
     record Virtual(Hypervisor hypervisor, MachineSubnet subnet, MachineLimits limits, String image, String software)
             implements Driver {
         private static final long DEFAULT_MEMORY_MEGABYTES = 2_048;
@@ -42,17 +43,20 @@ public sealed interface Driver {
             return hypervisor.driverName();
         }
 
-        /// Whole cores.
+        /// Returns the number of virtual CPUs: the CPU limit rounded up to whole cores, or all cores of the
+        /// host if there is no limit.
         public long cores() {
             return limits.nanoCpus() > 0
                     ? Math.ceilDiv(limits.nanoCpus(), 1_000_000_000L)
                     : Runtime.getRuntime().availableProcessors();
         }
 
+        /// Returns the virtual machine's memory in MiB: the memory limit, or 2,048 by default.
         public long memoryMegabytes() {
             return limits.memoryBytes() > 0 ? limits.memoryMegabytes() : DEFAULT_MEMORY_MEGABYTES;
         }
 
+        /// Returns the size of the virtual disk in bytes: the disk limit, or 20,000 MiB by default.
         public long diskBytes() {
             return limits.diskBytes() > 0 ? limits.diskBytes() : DEFAULT_DISK_BYTES;
         }

@@ -3,10 +3,10 @@ package io.panal.machines.model;
 import java.util.ArrayList;
 import java.util.List;
 
-/// docker-machine's `--engine-...` flags for the daemon in a machine.
+/// The options of the daemon in a machine, as set by docker-machine's `--engine-...` flags.
 ///
-/// @param flags         entries `flag=value`, passed on as `--flag=value`
-/// @param storageDriver empty for the daemon's default
+/// @param flags the `flag=value` entries, each passed to the daemon as `--flag=value`
+/// @param storageDriver the name of the storage driver; empty for the daemon's default
 public record EngineOptions(
         List<String> flags,
         List<String> environment,
@@ -22,11 +22,13 @@ public record EngineOptions(
         registryMirrors = List.copyOf(registryMirrors);
     }
 
+    /// Returns options that leave all daemon settings at the defaults.
     public static EngineOptions none() {
         return new EngineOptions(List.of(), List.of(), List.of(), List.of(), List.of(), "");
     }
 
-    /// The daemon's arguments, in dockerd's format.
+    /// Returns these options as command-line arguments in dockerd's format. Environment variables are not
+    /// included.
     public List<String> arguments() {
         var arguments = new ArrayList<String>();
         labels.forEach(label -> arguments.addAll(List.of("--label", label)));

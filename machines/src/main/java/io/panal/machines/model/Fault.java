@@ -1,14 +1,16 @@
 package io.panal.machines.model;
 
-/// Faults that a running machine can have.
+/// A fault that can be injected into a running machine.
 public sealed interface Fault {
-    /// All its processes are frozen.
+    /// A fault that freezes all processes of the machine.
     record Paused() implements Fault {}
 
-    /// The network is unplugged.
+    /// A fault that disconnects the machine from the network.
     record Unplugged() implements Fault {}
 
-    /// @param kilobits the network's capacity per second in each direction
+    /// A fault that limits the machine's network bandwidth.
+    ///
+    /// @param kilobits the bandwidth in each direction in kbit/s, from 8 to 10,000,000
     record Slow(int kilobits) implements Fault {
         public Slow {
             if (kilobits < 8 || kilobits > 10_000_000) {
@@ -17,7 +19,9 @@ public sealed interface Fault {
         }
     }
 
-    /// @param percent the share of packets that are lost in each direction
+    /// A fault that drops some of the machine's network packets.
+    ///
+    /// @param percent the packet loss in each direction, from 1 to 100
     record Lossy(int percent) implements Fault {
         public Lossy {
             if (percent < 1 || percent > 100) {
@@ -26,6 +30,6 @@ public sealed interface Fault {
         }
     }
 
-    /// Its disk has no free space.
+    /// A fault that leaves no free space on the machine's disk.
     record Full() implements Fault {}
 }

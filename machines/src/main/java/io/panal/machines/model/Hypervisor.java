@@ -4,19 +4,19 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 
-/// The programs that run virtual machines.
+/// The hypervisors with which Panal can run virtual machines.
 public enum Hypervisor {
     QEMU,
     VIRTUALBOX;
 
-    /// The hypervisor with this name in `--driver`.
+    /// Returns the hypervisor that a `--driver` value selects, or empty for any other driver.
     public static Optional<Hypervisor> of(String driver) {
         return Arrays.stream(values())
                 .filter(hypervisor -> hypervisor.driverName().equals(driver))
                 .findFirst();
     }
 
-    /// Its name in `--driver`.
+    /// Returns the `--driver` value that selects this hypervisor, such as `qemu`.
     public String driverName() {
         return name().toLowerCase(Locale.ROOT);
     }

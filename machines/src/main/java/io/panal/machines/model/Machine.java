@@ -2,24 +2,25 @@ package io.panal.machines.model;
 
 import java.time.Instant;
 
-/// A machine's record. It does not say whether the machine is running; the kernel does.
+/// The stored configuration of a machine. Whether the machine is running is not stored, but read from the kernel.
 ///
-/// @param address  the machine keeps it for its whole life
-/// @param complete true once the daemon has answered for the first time
+/// @param address the IP address, fixed for the machine's lifetime
+/// @param complete whether creation has finished, that is, the daemon has responded at least once
 public record Machine(MachinePlan plan, Address address, Instant createdAt, boolean complete) {
-    /// The port for docker clients, with TLS.
+    /// The TCP port on which a machine's daemon serves the Engine API over TLS.
     public static final int ENGINE_PORT = 2376;
 
+    /// Returns the machine's name, which is also the host name.
     public MachineName name() {
         return plan.name();
     }
 
-    /// `tcp://192.168.66.100:2376`, the value of DOCKER_HOST.
+    /// Returns the `DOCKER_HOST` value for this machine, such as `tcp://192.168.66.100:2376`.
     public String url() {
         return "tcp://%s:%d".formatted(address, ENGINE_PORT);
     }
 
-    /// The record after the daemon's first answer.
+    /// Returns a copy that is marked as fully created, to be stored after the daemon's first response.
     public Machine withCreationComplete() {
         return new Machine(plan, address, createdAt, true);
     }

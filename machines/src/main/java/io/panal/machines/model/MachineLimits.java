@@ -3,26 +3,28 @@ package io.panal.machines.model;
 import io.panal.core.text.Sizes;
 import java.math.BigDecimal;
 
-/// What a machine may use of its host; zero is no limit.
+/// The CPU, memory and disk limits of a machine. Zero means unlimited.
 ///
-/// @param nanoCpus    billionths of a core
-/// @param memoryBytes the memory for all processes of the machine together, including containers
-/// @param diskBytes   size of the machine's own disk; with zero it shares the host's file system
+/// @param nanoCpus the CPU limit in billionths of a core
+/// @param memoryBytes the memory limit for all processes of the machine together, including containers
+/// @param diskBytes the size of the machine's own disk; with zero the machine shares the host's file system
 public record MachineLimits(long nanoCpus, long memoryBytes, long diskBytes) {
     private static final long MEGABYTE = 1024L * 1024;
     private static final long MEMORY_BYTES_MIN = 256 * MEGABYTE;
     private static final long DISK_BYTES_MIN = 512 * MEGABYTE;
     private static final BigDecimal NANO_CPUS_PER_CORE = BigDecimal.valueOf(1_000_000_000L);
 
+    /// Returns limits that restrict neither CPU, memory nor disk.
     public static MachineLimits none() {
         return new MachineLimits(0, 0, 0);
     }
 
-    /// Reads the values of `--cpus`, `--memory` and `--disk-size`; an empty text is no limit.
+    /// Parses the values of `--cpus`, `--memory` and `--disk-size`. An empty string means unlimited.
     ///
-    /// @param cpus   a decimal number; -1 means all cores, as in docker-machine
-    /// @param memory megabytes, or a number with a unit such as `512m` or `2g`
-    /// @param disk   like memory
+    /// @param cpus a decimal number of cores, at least 0.01; -1 means all cores, as in docker-machine
+    /// @param memory a number of megabytes, or a size with a unit such as `512m` or `2g`; at least `256m`
+    /// @param disk a size in the format of `memory`; at least `512m`
+    /// @throws MachineFailure if a value is malformed or too small
     public static MachineLimits parse(String cpus, String memory, String disk) throws MachineFailure {
         var limits = new MachineLimits(parseNanoCpus(cpus), parseBytes("memory", memory), parseBytes("disk-size", disk));
         if (limits.memoryBytes > 0 && limits.memoryBytes < MEMORY_BYTES_MIN) {
@@ -36,9 +38,9 @@ public record MachineLimits(long nanoCpus, long memoryBytes, long diskBytes) {
         return limits;
     }
 
-    /// Checks the limits for a host with this number of cores.
+    /// Verifies that the CPU limit fits a host with the given number of cores, and returns these limits.
     ///
-    /// @throws MachineFailure with docker's message, if the host has fewer cores
+    /// @throws MachineFailure with Docker's message, if the host has too few cores
     public MachineLimits validateCpus(int cores) throws MachineFailure {
         if (BigDecimal.valueOf(nanoCpus).compareTo(NANO_CPUS_PER_CORE.multiply(BigDecimal.valueOf(cores))) > 0) {
             throw new MachineFailure(
@@ -67,6 +69,7 @@ public record MachineLimits(long nanoCpus, long memoryBytes, long diskBytes) {
                 .formatted(text);
     }
 
+    /// Parses the value of a size flag. A bare number counts megabytes, and an empty string yields zero.
     private static long parseBytes(String flagName, String text) throws MachineFailure {
         if (text.isEmpty()) {
             return 0;
@@ -76,10 +79,12 @@ public record MachineLimits(long nanoCpus, long memoryBytes, long diskBytes) {
                         "invalid value \"%s\" for %s: megabytes, or a size such as 512m or 2g".formatted(text, flagName)));
     }
 
+    /// Returns the memory limit in whole MiB, or zero if unlimited.
     public long memoryMegabytes() {
         return memoryBytes / MEGABYTE;
     }
 
+    /// Returns the disk size in whole MiB, or zero if unlimited.
     public long diskMegabytes() {
         return diskBytes / MEGABYTE;
     }

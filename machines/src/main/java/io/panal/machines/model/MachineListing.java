@@ -3,11 +3,11 @@ package io.panal.machines.model;
 import java.time.Duration;
 import java.util.Optional;
 
-/// One machine as `ls` shows it.
+/// The status of a machine, for a row of `panal machine ls`.
 ///
-/// @param machine empty if its record is unreadable
-/// @param engine  empty if the engine did not answer
-/// @param error   the problem that occurred; empty without one
+/// @param machine the stored configuration; empty if unreadable
+/// @param engine the engine's version and swarm role; empty if the engine did not respond
+/// @param error the error message; empty if no error occurred
 public record MachineListing(
         MachineName name,
         Optional<Machine> machine,
@@ -15,7 +15,7 @@ public record MachineListing(
         Optional<ReportedEngine> engine,
         String error,
         Duration responseTime) {
-    /// The engine's URL; a stopped machine has none.
+    /// Returns the URL of the machine's engine, or empty unless the machine is running.
     public Optional<String> url() {
         return state == MachineState.RUNNING ? machine.map(Machine::url) : Optional.empty();
     }

@@ -3,7 +3,7 @@ package io.panal.machines.model;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/// A machine's name, which is also its host name: one DNS label of at most 63 characters.
+/// The validated name of a machine, which is also the host name: a single DNS label of at most 63 characters.
 public record MachineName(String text) implements Comparable<MachineName> {
     private static final Pattern HOST_NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9\\-.]*");
     private static final Pattern DNS_LABEL = Pattern.compile("[a-zA-Z0-9]([a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?");
@@ -14,7 +14,9 @@ public record MachineName(String text) implements Comparable<MachineName> {
         }
     }
 
-    /// Checks a name that the user entered.
+    /// Validates a machine name that the user entered.
+    ///
+    /// @throws MachineFailure if the name is not a DNS label
     public static MachineName of(String text) throws MachineFailure {
         if (!HOST_NAME.matcher(text).matches()) {
             throw new MachineFailure("Invalid hostname specified. Allowed hostname chars are: 0-9a-zA-Z . -");
@@ -28,7 +30,7 @@ public record MachineName(String text) implements Comparable<MachineName> {
         return new MachineName(text);
     }
 
-    /// Host names ignore case, so these two names would be the same.
+    /// Returns whether both names denote the same host. Host names are case-insensitive.
     public boolean isSameHostAs(MachineName other) {
         return text.equalsIgnoreCase(other.text);
     }

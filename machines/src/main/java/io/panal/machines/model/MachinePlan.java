@@ -3,15 +3,15 @@ package io.panal.machines.model;
 import java.util.List;
 import java.util.Optional;
 
-/// The settings of a new machine.
+/// The settings with which a machine is created.
 ///
-/// @param alternativeNames more names or addresses for its server certificate
+/// @param alternativeNames the additional host names or addresses (SANs) for the machine's server certificate
 public record MachinePlan(MachineName name, Driver driver, EngineOptions engine, List<String> alternativeNames) {
     public MachinePlan {
         alternativeNames = List.copyOf(alternativeNames);
     }
 
-    /// A machine of namespaces.
+    /// Creates the settings for a machine with the local driver, which uses namespaces on this host.
     public MachinePlan(
             MachineName name,
             MachineSubnet subnet,
@@ -21,13 +21,13 @@ public record MachinePlan(MachineName name, Driver driver, EngineOptions engine,
         this(name, new Driver.Local(subnet, limits), engine, alternativeNames);
     }
 
-    /// A machine without limits and with the daemon's default settings.
+    /// Returns the settings for a local machine with no resource limits and default daemon options.
     public static MachinePlan ofDefaults(MachineName name, MachineSubnet subnet) {
         return new MachinePlan(name, subnet, MachineLimits.none(), EngineOptions.none(), List.of());
     }
 
-    /// The network of this host that the machine joins. Existing servers join none, and VirtualBox has its own
-    /// networks.
+    /// Returns the subnet of the host bridge to which the machine is attached. Returns empty for an existing
+    /// server, and for VirtualBox, which manages separate networks.
     public Optional<MachineSubnet> subnet() {
         return switch (driver) {
             case Driver.Local local -> Optional.of(local.subnet());
@@ -37,7 +37,8 @@ public record MachinePlan(MachineName name, Driver driver, EngineOptions engine,
         };
     }
 
-    /// What the machine may use of this host.
+    /// Returns the limits on the machine's use of this host's CPU, memory and disk. An existing server has no
+    /// limits.
     public MachineLimits limits() {
         return switch (driver) {
             case Driver.Local local -> local.limits();

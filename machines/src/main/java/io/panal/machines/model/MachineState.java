@@ -2,7 +2,8 @@ package io.panal.machines.model;
 
 import java.util.Locale;
 
-/// docker-machine's names for a machine's state, without those for paused and saved machines.
+/// The lifecycle state of a machine, with docker-machine's names. docker-machine's states for paused and saved
+/// machines are omitted.
 public enum MachineState {
     RUNNING,
     STOPPED,
@@ -11,7 +12,7 @@ public enum MachineState {
     ERROR,
     TIMEOUT;
 
-    /// `Running`.
+    /// Returns the state's name capitalized for display, such as `Running`.
     public String text() {
         return name().charAt(0) + name().substring(1).toLowerCase(Locale.ROOT);
     }

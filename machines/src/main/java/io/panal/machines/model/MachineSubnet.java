@@ -4,11 +4,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.LongStream;
 
-/// The network that machines share. As in docker-machine, it is named by the host's address in it.
+/// The IPv4 subnet that machines share with the host. As in docker-machine, the subnet is written with the host's
+/// address, such as `192.168.66.1/24`.
 ///
 /// @param gateway the host's address on the bridge
-/// @param prefix  8 to 29
+/// @param prefix the prefix length, from 8 to 29
 public record MachineSubnet(Address gateway, int prefix) {
+    /// The host number at which address allocation starts, as in `192.168.66.100`.
     private static final long FIRST_HOST = 100;
 
     public MachineSubnet {
@@ -17,7 +19,10 @@ public record MachineSubnet(Address gateway, int prefix) {
         }
     }
 
-    /// Reads `192.168.66.1/24`.
+    /// Parses a gateway address with a prefix length, such as `192.168.66.1/24`.
+    ///
+    /// @throws MachineFailure if the string is malformed, the prefix length is not 8 to 29, or the gateway is the
+    ///     network or broadcast address
     public static MachineSubnet parse(String text) throws MachineFailure {
         var slash = text.indexOf('/');
         if (slash < 0 || !text.substring(slash + 1).matches("\\d{1,2}")) {
@@ -42,26 +47,29 @@ public record MachineSubnet(Address gateway, int prefix) {
         return subnet;
     }
 
+    /// Returns the network address, in which all host bits are zero.
     public Address network() {
         return new Address(gateway.bits() & mask());
     }
 
+    /// Returns the broadcast address, in which all host bits are set.
     public Address broadcast() {
         return new Address((gateway.bits() & mask()) | (~mask() & 0xffff_ffffL));
     }
 
+    /// Returns whether an address lies in this subnet, including the network and broadcast addresses.
     public boolean contains(Address address) {
         return (address.bits() & mask()) == network().bits();
     }
 
+    /// Returns whether the two subnets have any address in common.
     public boolean overlaps(MachineSubnet other) {
         return contains(other.network()) || other.contains(network());
     }
 
-    /// The first free address, counting from host number 100, then from the gateway; in a small network only from
-    /// the gateway.
+    /// Returns the first unused address for a new machine, or empty if the subnet is full.
     ///
-    /// @return empty if all are in use
+    /// The search starts at host number 100, or after the gateway in a smaller subnet, and wraps around.
     public Optional<Address> firstFreeAddress(Set<Address> taken) {
         var first = network().bits() + FIRST_HOST;
         var start = first < broadcast().bits() ? first : gateway.bits() + 1;
@@ -73,12 +81,12 @@ public record MachineSubnet(Address gateway, int prefix) {
                 .findFirst();
     }
 
-    /// `192.168.66.0/24`, the format for routes and filters.
+    /// Returns the subnet in the CIDR notation of routes and firewall rules, such as `192.168.66.0/24`.
     public String cidr() {
         return network() + "/" + prefix;
     }
 
-    /// `255.255.255.0`.
+    /// Returns the subnet mask in dotted decimal notation, such as `255.255.255.0`.
     public String netmask() {
         return new Address(mask()).toString();
     }

@@ -1,7 +1,7 @@
 package io.panal.machines.model;
 
-/// What a running machine uses of the host.
+/// The CPU and memory usage of a running machine.
 ///
-/// @param cpuNanos    processor time of all cores since the machine started
-/// @param memoryBytes current memory
+/// @param cpuNanos the CPU time on all cores since the machine started
+/// @param memoryBytes the current memory usage
 public record MachineUsage(long cpuNanos, long memoryBytes) {}

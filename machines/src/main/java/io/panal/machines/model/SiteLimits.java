@@ -1,15 +1,17 @@
 package io.panal.machines.model;
 
-/// What the machines of one storage may use of their host; zero is no limit.
+/// The resource limits for all machines of a storage directory. Zero means unlimited.
 ///
-/// @param together         processors and memory of all machines together
-/// @param machineProcesses processes and threads of one machine, including its containers
+/// @param together the CPU and memory limits for all machines combined
+/// @param machineProcesses the maximum number of processes and threads per machine, including containers
 public record SiteLimits(MachineLimits together, int machineProcesses) {
+    /// Returns limits that restrict neither CPU, memory nor the number of processes.
     public static SiteLimits none() {
         return new SiteLimits(MachineLimits.none(), 0);
     }
 
-    /// The processes of all machines together. One machine that reaches its limit leaves room for the others.
+    /// Returns the process limit for all machines combined. The value is twice the per-machine limit, so a machine
+    /// at the limit leaves room for the other machines.
     public int totalProcesses() {
         return 2 * machineProcesses;
     }

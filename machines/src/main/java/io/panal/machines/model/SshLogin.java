@@ -1,8 +1,8 @@
 package io.panal.machines.model;
 
-/// How to log in to a host by SSH.
+/// The user, port and key for logging in to a host by SSH.
 ///
-/// @param key the private key's file; empty for the keys that the ssh client tries itself
+/// @param key the path of the private key; empty to use the ssh client's default keys
 public record SshLogin(String user, int port, String key) {
     public static final int DEFAULT_PORT = 22;
     public static final String ROOT = "root";

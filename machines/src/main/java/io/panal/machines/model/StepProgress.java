@@ -2,18 +2,20 @@ package io.panal.machines.model;
 
 import java.util.function.Consumer;
 
-/// Gets the steps of a command for a machine, in the thread that executes them.
+/// A callback that receives the progress messages of a machine command, in the thread that executes the steps.
 @FunctionalInterface
 public interface StepProgress {
-    /// @param step one line, as docker-machine logs it
+    /// Reports a step of a command that runs for a machine.
+    ///
+    /// @param step a single line, as docker-machine would log the step
     void report(MachineName machine, String step);
 
-    /// The steps of one machine, each beginning with its name.
+    /// Returns a consumer that reports progress messages for a machine, each prefixed with the machine's name.
     default Consumer<String> forMachine(MachineName machine) {
         return step -> report(machine, "(%s) %s".formatted(machine, step));
     }
 
-    /// For callers that show nothing.
+    /// Returns a callback that discards all progress messages.
     static StepProgress silent() {
         return (_, _) -> {};
     }

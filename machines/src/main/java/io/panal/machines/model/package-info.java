@@ -1,4 +1,4 @@
-/// Machines as values: name, network, limits and state.
+/// Defines the value types that describe a machine: name, network, limits and state.
 ///
 /// **Invariant:** no IO; all values can be compared and printed.
 @NullMarked

@@ -13,20 +13,25 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Finds Panal's Debian package for servers without Panal.
+/// Finds or builds Panal's Debian package, for installation on servers that lack Panal.
 ///
-/// @param home the installation's directory
+/// @param home the directory of the local Panal installation
 public record DebianPackageFinder(Path home) {
-    /// Where an installed Panal keeps the package that it creates from its own files.
+    /// The directory for the Debian package that is rebuilt from the files of an installed Panal.
     private static final Path PACKAGE_CACHE = Path.of("/var/cache/panal/machines");
 
-    /// For the installation that this host's own machines run.
+    /// Returns a finder for the Panal installation that this host's local machines run.
     public static DebianPackageFinder of(MachineSite site) {
         return new DebianPackageFinder(Path.of(site.daemon().getFirst()).resolveSibling("").toAbsolutePath());
     }
 
-    /// The package for an architecture in Debian's naming. An installed Panal creates it from its files; otherwise
-    /// this is the newest package beside the program or in the working directory.
+    /// Returns the path of Panal's Debian package for an architecture.
+    ///
+    /// An installed Panal builds the package from the installed files. Otherwise the result is the newest package
+    /// beside the program, in the source tree or in the working directory.
+    ///
+    /// @param architecture the Debian architecture name, such as `amd64`
+    /// @throws MachineFailure if no package can be found or built
     public Path find(String architecture) throws IOException {
         var made = buildFromInstallation(architecture);
         if (made.isPresent()) {
@@ -55,6 +60,8 @@ public record DebianPackageFinder(Path home) {
                                         places.stream().map(Path::toString).toList()))));
     }
 
+    /// Builds a Debian package with the installation's `pack` script. Returns empty if the script is missing or
+    /// the architecture differs.
     private Optional<Path> buildFromInstallation(String architecture) throws IOException {
         var pack = home.resolve("pack");
         if (!Files.isExecutable(pack)) {
@@ -72,7 +79,8 @@ public record DebianPackageFinder(Path home) {
         return Optional.of(Path.of(made.output().strip()));
     }
 
-    /// The installation, the source tree in which it was built, and the working directory.
+    /// Returns the directories to search for a package: the installation, the enclosing source tree, and the
+    /// working directory.
     private Set<Path> searchDirectories() {
         var places = new LinkedHashSet<Path>();
         var candidates = new ArrayList<>(List.of(home));

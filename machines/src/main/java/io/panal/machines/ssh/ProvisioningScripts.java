@@ -10,16 +10,18 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The scripts that prepare a server as a machine. They run as root and can be repeated.
+/// Generates the shell scripts that provision a server as a machine. The scripts run as root and are idempotent.
 ///
-/// As with docker-machine, the server's host name becomes the machine's name, and its daemon also listens with TLS.
+/// As with docker-machine, the server's host name is set to the machine's name, and the daemon also listens with
+/// TLS.
 record ProvisioningScripts(Machine machine, MachineFolder folder) {
     private static final String CERTIFICATE_DIRECTORY = "/etc/panal/machine";
     private static final String SYSTEMD_DROP_IN = "/etc/systemd/system/panal.service.d/10-machine.conf";
 
-    /// Prepares the server.
+    /// Returns the script that sets the host name, writes the TLS certificates and the systemd drop-in, installs
+    /// Panal and starts the daemon.
     ///
-    /// @param packageFile the package's path on the server; empty if Panal is already installed
+    /// @param packageFile the path of the Debian package on the server; empty if Panal is already installed
     String installScript(String packageFile) throws IOException {
         return """
                 set -eu
@@ -33,7 +35,8 @@ record ProvisioningScripts(Machine machine, MachineFolder folder) {
                 """;
     }
 
-    /// Gives a running daemon the certificates from the machine's folder.
+    /// Returns the script that replaces the server's TLS certificates with the certificates in the machine's
+    /// folder, and restarts the daemon.
     String renewalScript() throws IOException {
         return "set -eu\n" + certificateCommands() + "systemctl restart panal.service\n";
     }
@@ -49,6 +52,8 @@ record ProvisioningScripts(Machine machine, MachineFolder folder) {
                 """.replace("{NAME}", machine.name().text());
     }
 
+    /// Returns the shell commands that write the CA certificate and the server's certificate and key, readable
+    /// only by root.
     private String certificateCommands() throws IOException {
         var script = new StringBuilder("(\numask 077\nmkdir -p %s\n".formatted(CERTIFICATE_DIRECTORY));
         for (var file : List.of("ca.pem", "server.pem", "server-key.pem")) {
@@ -59,6 +64,8 @@ record ProvisioningScripts(Machine machine, MachineFolder folder) {
         return script.append(")\n").toString();
     }
 
+    /// Returns the shell commands that write a systemd drop-in, which starts the daemon with TLS and the machine's
+    /// engine options.
     private String systemdDropInCommands() {
         var engine = machine.plan().engine();
         var arguments = Stream.concat(
@@ -94,12 +101,14 @@ record ProvisioningScripts(Machine machine, MachineFolder folder) {
                 .replace("{ARGUMENTS}", arguments);
     }
 
-    /// Quotes a word according to systemd.syntax(7) and systemd.unit(5).
+    /// Quotes and escapes an argument for a unit file, according to systemd.syntax(7) and systemd.unit(5).
     private static String quoteForSystemd(String text) {
         var escaped = text.replace("\\", "\\\\").replace("\"", "\\\"").replace("%", "%%");
         return escaped.matches("[A-Za-z0-9_./:=@,+-]+") ? escaped : "\"" + escaped + "\"";
     }
 
+    /// Returns the shell commands that install an uploaded Debian package with apt and delete the upload, or an
+    /// empty string if `file` is empty.
     private static String packageInstallCommands(String file) {
         if (file.isEmpty()) {
             return "";

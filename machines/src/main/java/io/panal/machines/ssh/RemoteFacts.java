@@ -4,15 +4,16 @@ import io.panal.machines.model.MachineFailure;
 import java.util.HashMap;
 import java.util.Map;
 
-/// What a server reports about itself before anything is changed on it.
+/// The properties of a remote server that are queried before provisioning changes anything.
 ///
-/// @param system       for the user, such as `Debian GNU/Linux 12 (bookworm)`
-/// @param architecture Debian's name, such as `amd64`; empty on other systems
-/// @param hasSystemd     whether systemd is running
-/// @param hasRootAccess    whether the user is root, or can use sudo without a password
-/// @param panalVersion        the installed version of Panal; empty without one
+/// @param system the operating system's display name, such as `Debian GNU/Linux 12 (bookworm)`
+/// @param architecture the Debian architecture name, such as `amd64`; empty on other systems
+/// @param hasSystemd whether systemd is running
+/// @param hasRootAccess whether the user is root, or can use sudo without a password
+/// @param panalVersion the installed version of Panal; empty if Panal is not installed
 record RemoteFacts(String system, String architecture, boolean hasSystemd, boolean hasRootAccess, String panalVersion) {
-    /// Prints lines `panal:NAME=VALUE`, because the login itself may print other lines.
+    /// The shell script that prints the server's properties as `panal:NAME=VALUE` lines. The prefix is needed
+    /// because the login may print other lines.
     static final String PROBE_SCRIPT = """
             system=$(. /etc/os-release 2>/dev/null && echo "$PRETTY_NAME") || system=$(uname -sr)
             echo "panal:system=$system"
@@ -25,6 +26,7 @@ record RemoteFacts(String system, String architecture, boolean hasSystemd, boole
             """;
     private static final String LINE_PREFIX = "panal:";
 
+    /// Parses the output of the probe script, ignoring lines without the `panal:` prefix.
     static RemoteFacts parse(String output) {
         Map<String, String> facts = new HashMap<>();
         for (String line : output.lines().toList()) {
@@ -41,7 +43,9 @@ record RemoteFacts(String system, String architecture, boolean hasSystemd, boole
                 facts.getOrDefault("panal", ""));
     }
 
-    /// @throws MachineFailure if Panal cannot be installed there; the message says what to do
+    /// Verifies that the server has Debian packaging and systemd, and that the SSH user has root access.
+    ///
+    /// @throws MachineFailure if Panal cannot be installed on the server; the message gives the remedy
     void requireInstallable(Ssh ssh) throws MachineFailure {
         if (architecture.isEmpty() || !hasSystemd) {
             throw new MachineFailure(

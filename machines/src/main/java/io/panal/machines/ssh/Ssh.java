@@ -11,19 +11,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// The system's ssh client, for one host.
+/// Runs commands on a remote host through the system's ssh client.
 ///
-/// The host's key is stored beside the machine's record at the first connection. Keys that the user's own ssh knows
-/// are accepted too.
+/// The host key is stored beside the machine's configuration at the first connection. Host keys in the user's own
+/// `known_hosts` are accepted too.
 ///
-/// @param knownHosts where the host's key is stored
+/// @param knownHosts the file that stores the host key
 public record Ssh(Address address, SshLogin login, Path knownHosts) {
-    /// ssh's exit status if it could not run the command.
+    /// The exit status with which ssh reports that the remote command could not be run.
     private static final int SSH_ERROR_STATUS = 255;
 
-    /// The command of this host that runs a program there.
+    /// Returns the local ssh command line that runs a program on the remote host.
     ///
-    /// @param terminal whether the program gets its own terminal, connected to the caller's
+    /// @param terminal whether the program gets a pseudo-terminal, connected to the caller's terminal
+    /// @param words the remote program and arguments, unquoted
     public List<String> command(boolean terminal, List<String> words) {
         var command = new ArrayList<>(List.of(
                 HostCommand.resolveProgram("ssh"),
@@ -52,18 +53,21 @@ public record Ssh(Address address, SshLogin login, Path knownHosts) {
         return command;
     }
 
-    /// Runs a program there and collects its output.
+    /// Runs a program on the remote host with a string as stdin, and collects the output.
     ///
-    /// @throws MachineFailure if ssh cannot log in; the message says what to do
+    /// @throws MachineFailure if ssh cannot log in; the message gives the remedy
     public CommandResult run(List<String> words, String input) throws IOException {
         return requireLoginSuccess(HostCommand.run(command(false, words), input));
     }
 
-    /// Runs a program there with a file of this host as its input.
+    /// Runs a program on the remote host with a local file as stdin, and collects the output.
+    ///
+    /// @throws MachineFailure if ssh cannot log in
     public CommandResult run(List<String> words, Path input) throws IOException {
         return requireLoginSuccess(HostCommand.run(command(false, words), input));
     }
 
+    /// Returns the result unchanged, or throws an explanation if the exit status shows that ssh could not log in.
     private CommandResult requireLoginSuccess(CommandResult result) throws MachineFailure {
         if (result.status() == SSH_ERROR_STATUS) {
             throw new MachineFailure(

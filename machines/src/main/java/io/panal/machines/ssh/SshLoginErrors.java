@@ -3,12 +3,14 @@ package io.panal.machines.ssh;
 import io.panal.machines.model.SshLogin;
 import java.util.regex.Pattern;
 
-/// Explains why ssh cannot log in to a host, and what to do.
+/// Translates the errors of a failed SSH login into messages with a cause and a remedy.
 ///
-/// Recognises OpenSSH's messages (ssh.c, sshconnect.c), which have not changed since version 5.
+/// Recognizes OpenSSH's messages (ssh.c, sshconnect.c), which have not changed since version 5.
 record SshLoginErrors(Ssh ssh) {
+    /// Matches the line in which ssh names the `known_hosts` file that has the outdated host key.
     private static final Pattern OFFENDING_KEY_LINE = Pattern.compile("(?m)^Offending .*key in (.+):\\d+\\s*$");
 
+    /// Returns the message for the user that corresponds to ssh's error output.
     String explain(String stderr) {
         if (stderr.contains("HOST IDENTIFICATION HAS CHANGED") || stderr.contains("Host key verification failed")) {
             return changedHostKeyMessage(stderr);

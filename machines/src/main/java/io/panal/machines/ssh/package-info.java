@@ -1,6 +1,6 @@
-/// Servers that are reached by SSH: running commands and installing Panal.
+/// Runs commands and installs Panal on servers that are reached by SSH.
 ///
-/// **Invariant:** a single script, which can be repeated, makes all changes on a server.
+/// **Invariant:** a single idempotent script makes all changes on a server.
 @NullMarked
 package io.panal.machines.ssh;
 

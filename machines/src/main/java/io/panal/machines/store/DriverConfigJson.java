@@ -14,7 +14,8 @@ import io.panal.machines.model.MachineSubnet;
 import io.panal.machines.model.SshLogin;
 import java.util.Map;
 
-/// The part `Driver` of a record. As in docker-machine, each driver has its own fields.
+/// Serializes and parses the `Driver` section of a machine's `config.json`. As in docker-machine, the fields
+/// depend on the driver.
 final class DriverConfigJson {
     private DriverConfigJson() {}
 

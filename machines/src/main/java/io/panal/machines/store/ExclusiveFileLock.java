@@ -17,10 +17,13 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// A lock between threads and processes. The kernel releases it when its holder dies.
+/// A file lock that excludes both other processes and other threads. The kernel releases the lock when the holder
+/// dies.
 ///
-/// The kernel's record locks belong to a whole process, so a second lock separates this process's threads.
+/// POSIX record locks belong to a whole process, so an additional semaphore excludes the other threads of this
+/// process.
 public final class ExclusiveFileLock implements AutoCloseable {
+    /// Maps each lock file to the semaphore that excludes other threads of this process.
     private static final Map<Path, Semaphore> THREAD_LOCKS = new ConcurrentHashMap<>();
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
@@ -36,26 +39,32 @@ public final class ExclusiveFileLock implements AutoCloseable {
         this.channel = channel;
     }
 
-    /// Work to do while holding the lock.
+    /// A callback that computes a result while the file lock is held.
     @FunctionalInterface
     public interface LockedFunction<T> {
+        /// Computes the result while the caller holds the given lock.
         T apply(ExclusiveFileLock held) throws IOException;
     }
 
-    /// Work without a result to do while holding the lock.
+    /// A callback without a result that runs while the file lock is held.
     @FunctionalInterface
     public interface LockedAction {
+        /// Performs the action while the caller holds the given lock.
         void run(ExclusiveFileLock held) throws IOException;
     }
 
-    /// Waits up to two minutes for the lock, then does the work.
+    /// Locks a file, calls the function, releases the lock, and returns the function's result.
+    ///
+    /// @throws MachineFailure if the lock is not available within two minutes
     public static <T> T callLocked(Path file, LockedFunction<T> function) throws IOException {
         try (var held = acquire(file)) {
             return function.apply(held);
         }
     }
 
-    /// Waits up to two minutes for the lock, then does the work.
+    /// Locks a file, runs the action, and releases the lock.
+    ///
+    /// @throws MachineFailure if the lock is not available within two minutes
     public static void runLocked(Path file, LockedAction action) throws IOException {
         try (var held = acquire(file)) {
             action.run(held);
@@ -79,7 +88,7 @@ public final class ExclusiveFileLock implements AutoCloseable {
         }
     }
 
-    /// Whether anybody holds the lock.
+    /// Returns whether any thread or process holds the lock on a file, without waiting.
     public static boolean isHeld(Path file) throws IOException {
         var threads = THREAD_LOCKS.computeIfAbsent(file, _ -> new Semaphore(1));
         if (!threads.tryAcquire()) {
@@ -98,7 +107,8 @@ public final class ExclusiveFileLock implements AutoCloseable {
         }
     }
 
-    /// Deletes the file when the lock is released, because what it protected no longer exists.
+    /// Marks the lock file for deletion when the lock is released. Used when the protected resource no longer
+    /// exists.
     public void deleteOnClose() {
         deletesFileOnClose = true;
     }
@@ -114,6 +124,7 @@ public final class ExclusiveFileLock implements AutoCloseable {
         }
     }
 
+    /// Opens and locks the file, and retries if the previous holder deleted the file in the meantime.
     private static FileChannel openAndLock(Path file) throws IOException {
         var deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (System.nanoTime() < deadline) {
@@ -131,8 +142,11 @@ public final class ExclusiveFileLock implements AutoCloseable {
         throw timeoutFailure(file);
     }
 
-    /// The previous holder may have deleted the file after we opened it; its inode number shows this. Do not open
-    /// the file a second time to check: closing any descriptor of a file releases all of a process's locks on it.
+    /// Returns the inode number of the lock file, or empty if the file is missing. The number reveals whether the
+    /// previous holder deleted the file after this process opened the file.
+    ///
+    /// Do not reopen the file for this check: closing any descriptor of a file releases all of the process's locks
+    /// on that file.
     private static Optional<Object> inodeNumber(Path file) throws IOException {
         try {
             return Optional.of(Files.getAttribute(file, "unix:ino"));
@@ -141,6 +155,7 @@ public final class ExclusiveFileLock implements AutoCloseable {
         }
     }
 
+    /// Polls for the file lock until a `System.nanoTime()` deadline, and returns empty on timeout.
     private static Optional<FileLock> lockBefore(long deadline, FileChannel channel) throws IOException {
         while (System.nanoTime() < deadline) {
             var lock = channel.tryLock();
@@ -157,7 +172,8 @@ public final class ExclusiveFileLock implements AutoCloseable {
         return Optional.empty();
     }
 
-    /// The previous holder may also have deleted the directory after we created it and before we opened the file.
+    /// Opens the lock file, creating the file and the parent directory if needed. Retries, because the previous
+    /// holder may delete the directory between the two steps.
     private static FileChannel open(Path file) throws IOException {
         for (var tries = 0; tries < 10; tries++) {
             Files.createDirectories(file.toAbsolutePath().getParent());
@@ -186,6 +202,7 @@ public final class ExclusiveFileLock implements AutoCloseable {
                 "another command has been working on this for two minutes (lock %s); try again later".formatted(file));
     }
 
+    /// Restores the thread's interrupt flag, and wraps the interruption in an IO exception.
     private static InterruptedIOException toInterruptedIoException(InterruptedException cause) {
         Thread.currentThread().interrupt();
         var failure = new InterruptedIOException("interrupted while waiting for another command");

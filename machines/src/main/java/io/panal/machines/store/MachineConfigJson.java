@@ -14,13 +14,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/// Machine records in docker-machine's format (ConfigVersion 3), so that existing scripts can read them.
+/// Serializes and parses a machine's `config.json`. Uses docker-machine's format (ConfigVersion 3), so that
+/// existing scripts can read the file.
 public final class MachineConfigJson {
     private static final long CONFIG_VERSION = 3;
 
     private MachineConfigJson() {}
 
-    /// The record as a tree, which `inspect` also prints.
+    /// Converts a machine's configuration to the JSON tree that is stored, and that `panal machine inspect`
+    /// prints.
     public static Map<String, Object> write(Machine machine, MachineStorage storage) {
         return object(
                 "ConfigVersion",
@@ -47,7 +49,7 @@ public final class MachineConfigJson {
                 machine.name().text());
     }
 
-    /// The options under docker-machine's names.
+    /// Converts daemon options to a JSON object with docker-machine's field names.
     public static Map<String, Object> writeEngineOptions(EngineOptions engine) {
         return object(
                 "ArbitraryFlags", engine.flags(),

@@ -2,54 +2,62 @@ package io.panal.machines.store;
 
 import java.nio.file.Path;
 
-/// Where the files of one machine are on the host's disk.
+/// Resolves the paths of a machine's files on the host.
 ///
-/// @param path `STORAGE/machines/NAME`; as in docker-machine, the docker client's certificates are directly in it
+/// @param path the directory `STORAGE/machines/NAME`, which directly contains the Docker client's certificates, as
+///     in docker-machine
 public record MachineFolder(Path path) {
+    /// Returns the path of `config.json`, the machine's stored configuration.
     public Path configFile() {
         return path.resolve("config.json");
     }
 
-    /// The runc bundle.
+    /// Returns the directory of the OCI bundle from which runc starts the machine.
     public Path bundle() {
         return path.resolve("bundle");
     }
 
-    /// Mount point of the machine's root file system. It is empty on the host, because the mount is in a separate
-    /// namespace.
+    /// Returns the mount point of the machine's root file system. The directory looks empty on the host, because
+    /// the mount is in a separate namespace.
     public Path root() {
         return path.resolve("root");
     }
 
-    /// Contains `upper` and `work` of the overlay, and `data`. With a disk size it is the mount point of the image.
+    /// Returns the directory that contains the overlay's `upper` and `work` directories, and `data`. If the disk
+    /// size is limited, the disk image is mounted here.
     public Path disk() {
         return path.resolve("disk");
     }
 
+    /// Returns the overlayfs `upperdir`, which stores the machine's changes to the root file system.
     public Path upper() {
         return disk().resolve("upper");
     }
 
+    /// Returns the overlayfs `workdir` of the machine's root file system.
     public Path work() {
         return disk().resolve("work");
     }
 
-    /// `/var/lib/panal` in the machine. Snapshots are overlays too, and must not be on another overlay.
+    /// Returns the directory that appears as `/var/lib/panal` in the machine. The directory lies outside the root
+    /// overlay, because container snapshots are overlays too, and must not be on another overlay.
     public Path data() {
         return disk().resolve("data");
     }
 
-    /// The image file of a disk with a size.
+    /// Returns the path of the disk image file, for a machine with a limited disk size.
     public Path image() {
         return path.resolve("disk.img");
     }
 
-    /// Files that every machine sees at fixed places: certificates and host tables.
+    /// Returns the directory of the files that the host provides at fixed paths inside the machine: certificates
+    /// and host tables.
     public Path injectedFiles() {
         return path.resolve("given");
     }
 
-    /// The log of the machine's first process and its daemon; `/var/log/panal.log` in the machine.
+    /// Returns the log file of the machine's init process and daemon, which appears as `/var/log/panal.log` in the
+    /// machine.
     public Path log() {
         return path.resolve("panal.log");
     }

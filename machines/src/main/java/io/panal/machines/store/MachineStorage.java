@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// The directory of machines, with one folder and record for each.
+/// Reads and writes the machine storage directory, which has a folder with a `config.json` for each machine.
 public final class MachineStorage {
     private static final Set<StandardOpenOption> WRITE_OPTIONS =
             Set.of(StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE);
@@ -28,26 +28,30 @@ public final class MachineStorage {
 
     private final Path path;
 
+    /// Wraps the given storage directory, without accessing the disk.
     public MachineStorage(Path path) {
         this.path = path;
     }
 
+    /// Returns the root directory of the machine storage.
     public Path path() {
         return path;
     }
 
-    /// The authority and the client's key, which all machines of this storage share.
+    /// Returns the directory with the CA and the client key, which all machines of this storage share.
     public Path certificates() {
         return path.resolve("certs");
     }
 
+    /// Returns the folder for the named machine's files. The folder need not exist.
     public MachineFolder folder(MachineName name) {
         return new MachineFolder(path.resolve("machines").resolve(name.text()));
     }
 
-    /// Creates the directories. Only root can read them, because they contain private keys and the machines' disks.
+    /// Creates the storage directories. Only root gets access, because the directories contain private keys and
+    /// the machines' disks.
     ///
-    /// Other files in the storage stay as they are, because others may use the same directory.
+    /// Other files in the storage stay unchanged, because other programs may use the same directory.
     public void createDirectories() throws IOException {
         var ownerOnly = PosixFilePermissions.fromString("rwx------");
         if (!Files.isDirectory(path)) {
@@ -59,7 +63,10 @@ public final class MachineStorage {
         }
     }
 
-    /// Names in alphabetical order, including those with unreadable records.
+    /// Returns the names of all stored machines in alphabetical order, including machines with an unreadable
+    /// configuration.
+    ///
+    /// @throws MachineFailure if a directory's name is not a valid machine name
     public Set<MachineName> names() throws IOException {
         var names = new TreeSet<MachineName>();
         var machines = path.resolve("machines");
@@ -78,9 +85,10 @@ public final class MachineStorage {
         return names;
     }
 
-    /// The record.
+    /// Reads a machine's stored configuration.
     ///
-    /// @return empty if there is none, as after a creation that was interrupted early
+    /// @return empty if `config.json` is missing, as after a creation that was interrupted early
+    /// @throws MachineFailure if the file cannot be parsed
     public Optional<Machine> load(MachineName name) throws IOException {
         try {
             return Optional.of(MachineConfigJson.read(Files.readString(folder(name).configFile())));
@@ -94,14 +102,15 @@ public final class MachineStorage {
         }
     }
 
-    /// Replaces the record atomically.
+    /// Writes a machine's `config.json`, replacing the previous file atomically.
     public void save(Machine machine) throws IOException {
         var folder = folder(machine.name());
         Files.createDirectories(folder.path());
         writeAtomically(folder.configFile(), StoreJson.pretty(MachineConfigJson.write(machine, this)) + "\n");
     }
 
-    /// Readers see either the old or the new text, even after a power loss.
+    /// Replaces a file atomically by fsync and rename, with access for the owner only. Readers see either the old
+    /// or the new content, even after a power loss.
     public static void writeAtomically(Path file, String text) throws IOException {
         var draft = file.resolveSibling(file.getFileName() + ".new");
         try (var channel = FileChannel.open(draft, WRITE_OPTIONS, OWNER_ONLY)) {

@@ -8,13 +8,13 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
 
-/// The JSON files of machines, as the maps and lists of [JsonTrees].
+/// Parses and formats the JSON files of machines, represented as the maps and lists of [JsonTrees].
 public final class StoreJson {
     private static final JsonFactory FACTORY = new JsonFactory();
 
     private StoreJson() {}
 
-    /// An object from alternating names and values, in this order.
+    /// Builds a mutable JSON object from alternating field names and values, preserving the order.
     public static Map<String, Object> object(Object... namesAndValues) {
         var object = new LinkedHashMap<String, Object>();
         for (var i = 0; i < namesAndValues.length; i += 2) {
@@ -23,9 +23,9 @@ public final class StoreJson {
         return object;
     }
 
-    /// Reads one object.
+    /// Parses a JSON object, omitting top-level fields that are null.
     ///
-    /// @throws JsonUnreadable if the text is anything else
+    /// @throws JsonUnreadable if the string is not a JSON object
     public static Map<String, Object> read(String text) throws JsonUnreadable {
         try (var parser = FACTORY.createParser(ObjectReadContext.empty(), text)) {
             parser.nextToken();
@@ -38,7 +38,7 @@ public final class StoreJson {
         }
     }
 
-    /// The fields of an object that was read, except those that are null.
+    /// Copies a parsed JSON object into a map with string keys, omitting null values.
     static Map<String, Object> nonNullFields(Map<?, ?> parsedObject) {
         var object = new LinkedHashMap<String, Object>();
         for (var field : parsedObject.entrySet()) {
@@ -49,7 +49,7 @@ public final class StoreJson {
         return object;
     }
 
-    /// Writes JSON with an indentation of four spaces, as docker-machine does.
+    /// Formats a value as JSON with an indentation of four spaces, as docker-machine does.
     public static String pretty(Object value) {
         return new JsonWriter("    ", false).write(value);
     }

@@ -1,6 +1,7 @@
-/// Where machines are stored: a directory with locks and atomically written files.
+/// Stores machines in a directory, with file locks and atomically written files.
 ///
-/// **Invariant:** starts no process and uses no kernel object except locks; only files in the storage directory.
+/// **Invariant:** starts no process and uses no kernel object except locks; touches only files in the storage
+/// directory.
 @NullMarked
 package io.panal.machines.store;
 

@@ -9,10 +9,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import javax.net.ssl.SSLContext;
 
-/// Asks a machine's engine over TLS, as the docker client does with the same files.
+/// Sends GET requests to a machine's engine over mutual TLS, with the same certificate files as the Docker client.
 ///
-/// Uses HTTP/1.0 with one request for each connection, so the answer ends with the connection. Loading the JDK's
-/// HTTP client takes longer than starting a machine.
+/// Uses HTTP/1.0 with a single request per connection, so the response ends with the connection. Loading the JDK's
+/// HTTP client would take longer than starting a machine.
 public final class DaemonProbe {
     private static final int RESPONSE_BYTES_MAX = 1 << 20;
 
@@ -22,16 +22,18 @@ public final class DaemonProbe {
         this.context = context;
     }
 
-    /// @param certificates a directory with ca.pem, cert.pem and key.pem
+    /// Creates a probe that authenticates with a client certificate.
+    ///
+    /// @param certificates a directory with `ca.pem`, `cert.pem` and `key.pem`
     public static DaemonProbe fromCertificates(Path certificates) throws IOException {
         ColdStartHandshake.prepare();
         return new DaemonProbe(MachineCa.tlsContext(certificates, "cert.pem", "key.pem"));
     }
 
-    /// The body of `GET path`.
+    /// Sends `GET path` to an engine, and returns the response body. Reads at most 1 MiB.
     ///
     /// @param timeout the time limit for connecting, and for each read
-    /// @throws IOException if nobody answers, the certificates do not match, or the status is not 200
+    /// @throws IOException if the engine does not respond, the certificates do not match, or the status is not 200
     public String fetch(InetSocketAddress engine, String path, Duration timeout) throws IOException {
         try (var plain = new Socket()) {
             plain.connect(engine, (int) timeout.toMillis());

@@ -34,9 +34,11 @@ import org.bouncycastle.cert.X509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/// A storage's certificate authority (EC P-256) and its certificates, with docker-machine's file names.
+/// The CA (EC P-256) that issues the client and server certificates of a machine storage, under docker-machine's
+/// file names.
 public final class MachineCa {
     private static final Duration VALIDITY = Duration.ofDays(3650);
+    /// The time by which new certificates are backdated, to tolerate slow clocks.
     private static final Duration CLOCK_SKEW = Duration.ofHours(1);
     private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -50,9 +52,9 @@ public final class MachineCa {
         this.key = key;
     }
 
-    /// Opens the authority in a directory. The first caller creates it and the client's certificate.
+    /// Loads the CA from a directory, and creates the CA and the client certificate if missing.
     ///
-    /// The caller holds the storage's lock.
+    /// The caller must hold the storage lock.
     public static MachineCa openOrCreate(Path directory) throws IOException {
         try {
             if (!Files.exists(directory.resolve("ca.pem"))) {
@@ -75,9 +77,10 @@ public final class MachineCa {
         }
     }
 
-    /// Creates a machine's server certificate, and copies the docker client's files beside it.
+    /// Issues a machine's server certificate, and copies the Docker client's TLS files into the same directory.
     ///
-    /// @param names host names and IPv4 addresses of the machine
+    /// @param machine the machine's directory
+    /// @param names the host names and IPv4 addresses of the machine
     public void issueServerCertificate(Path machine, String commonName, List<String> names) throws IOException {
         var alternatives = new GeneralNames(names.stream()
                 .map(name ->
@@ -100,8 +103,10 @@ public final class MachineCa {
         }
     }
 
+    /// The subject, extended key usage and subject alternative names of a certificate to issue.
     private record CertificateRequest(String commonName, KeyPurposeId purpose, Optional<GeneralNames> alternatives) {}
 
+    /// Generates a key pair and a certificate signed by this CA, and writes both as PEM files.
     private void issue(CertificateRequest request, Path certificateFile, Path keyFile)
             throws IOException, GeneralSecurityException, OperatorCreationException {
         var pair = newKeys();
@@ -119,6 +124,7 @@ public final class MachineCa {
         writePem(certificateFile, "CERTIFICATE", sign(builder, key));
     }
 
+    /// Generates the CA's key and self-signed certificate in a directory.
     private static void createCa(Path directory) throws IOException, GeneralSecurityException, OperatorCreationException {
         var pair = newKeys();
         var name = "Panal machines " + "%08x".formatted(RANDOM.nextInt());
@@ -140,6 +146,7 @@ public final class MachineCa {
                 SubjectPublicKeyInfo.getInstance(pair.getPublic().getEncoded()));
     }
 
+    /// Signs a certificate with ECDSA, and returns the DER encoding.
     private static byte[] sign(X509v3CertificateBuilder builder, PrivateKey key)
             throws IOException, OperatorCreationException {
         return builder.build(new JcaContentSignerBuilder("SHA256withECDSA").build(key))
@@ -156,9 +163,9 @@ public final class MachineCa {
         MachineStorage.writeAtomically(file, Pem.text(label, content));
     }
 
-    /// TLS that trusts one authority and presents one certificate.
+    /// Creates a TLS context that trusts only `ca.pem` and presents the given certificate.
     ///
-    /// @param directory contains `ca.pem` and the two files
+    /// @param directory the directory that contains `ca.pem` and the two named files
     static SSLContext tlsContext(Path directory, String certificate, String key) throws IOException {
         return TlsContexts.of(
                 Optional.of(TlsContexts.keys(directory.resolve(certificate), directory.resolve(key))),

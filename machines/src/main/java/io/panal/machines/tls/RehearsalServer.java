@@ -10,7 +10,8 @@ import java.nio.file.Path;
 import javax.net.ssl.SSLServerSocket;
 import javax.net.ssl.SSLServerSocketFactory;
 
-/// Answers on the loopback like an engine, with a machine's certificates.
+/// A stub engine that serves a single TLS connection on the loopback interface, with a machine's certificates.
+/// Used by rehearsals, the training runs that fill the JVM's class cache.
 public final class RehearsalServer implements AutoCloseable {
     private final SSLServerSocket socket;
     private final ConnectionHandler handler;
@@ -20,13 +21,15 @@ public final class RehearsalServer implements AutoCloseable {
         this.handler = handler;
     }
 
-    /// Handles a connection until it ends.
+    /// A callback that serves the connection that the stub engine has accepted.
     @FunctionalInterface
     public interface ConnectionHandler {
+        /// Reads requests and writes responses on a connection. The connection is closed when this method
+        /// returns.
         void handle(InputStream in, OutputStream out) throws IOException;
     }
 
-    /// A server that answers one request and ends.
+    /// Starts a server that responds to a single request with `200 OK`.
     ///
     /// @param certificates a directory written by [MachineCa#issueServerCertificate]
     public static RehearsalServer start(Path certificates) throws IOException {
@@ -36,6 +39,9 @@ public final class RehearsalServer implements AutoCloseable {
         });
     }
 
+    /// Starts a server on a free loopback port, and passes the first connection to the handler in a background
+    /// thread.
+    ///
     /// @param certificates a directory written by [MachineCa#issueServerCertificate]
     public static RehearsalServer start(Path certificates, ConnectionHandler handler) throws IOException {
         SSLServerSocketFactory factory = MachineCa.tlsContext(certificates, "server.pem", "server-key.pem")
@@ -47,7 +53,7 @@ public final class RehearsalServer implements AutoCloseable {
         return server;
     }
 
-    /// The address on which it listens.
+    /// Returns the loopback address and port on which the server listens.
     public InetSocketAddress address() {
         return new InetSocketAddress(InetAddress.getLoopbackAddress(), socket.getLocalPort());
     }

@@ -1,6 +1,6 @@
-/// Certificates of a storage's authority, and authenticated requests to a machine's engine.
+/// Issues certificates from a machine storage's CA, and sends authenticated requests to a machine's engine.
 ///
-/// **Invariant:** only their owner can read private keys, and they are never logged.
+/// **Invariant:** private keys are readable only by the owner, and are never logged.
 @NullMarked
 package io.panal.machines.tls;
 

@@ -9,20 +9,22 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// The disk from which new virtual machines start. It is created once for all storages of this host.
+/// The Debian disk image from which new virtual machines start, created once for all machine storages of this
+/// host.
 ///
-/// It has no boot loader. The hypervisor starts its kernel with a command line that contains the machine's
+/// The image has no boot loader. The hypervisor boots the kernel with a command line that contains the machine's
 /// settings.
 public record BaseImage(Path directory) {
     private static final Path DEFAULT_DIRECTORY = Path.of("/var/cache/panal/machines/debian-12");
 
+    /// Returns the image in the host's cache directory, without checking that the files exist.
     static BaseImage inDefaultDirectory() {
         return new BaseImage(DEFAULT_DIRECTORY);
     }
 
-    /// Creates the disk unless it exists.
+    /// Returns the host's base image, after building the image if missing.
     ///
-    /// @param steps gets a line before a step that takes minutes
+    /// @param steps the callback that receives a message before the build, which takes minutes
     public static BaseImage ensureCreated(Consumer<String> steps) throws IOException {
         var image = new BaseImage(DEFAULT_DIRECTORY);
         Files.createDirectories(DEFAULT_DIRECTORY);
@@ -45,15 +47,17 @@ public record BaseImage(Path directory) {
         }
     }
 
-    /// A file system without partitions.
+    /// Returns the path of the disk image, a file system without a partition table.
     public Path disk() {
         return directory.resolve("disk.img");
     }
 
+    /// Returns the path of the Linux kernel that boots this image.
     public Path kernel() {
         return directory.resolve("vmlinuz");
     }
 
+    /// Returns the path of the initial RAM disk for the image's kernel.
     public Path initrd() {
         return directory.resolve("initrd");
     }

@@ -8,10 +8,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// A CD image that starts the base image's kernel with a command line, for hypervisors that cannot start a kernel
-/// directly.
+/// Builds an ISO image that boots the base image's kernel with a given command line, for hypervisors that cannot
+/// boot a kernel directly.
 final class BootDisc {
-    /// The paths of the boot loader in Debian's packages isolinux and syslinux-common.
+    /// The template of the shell script that builds the ISO image with xorriso. The boot loader paths come from
+    /// Debian's packages isolinux and syslinux-common.
     private static final String SCRIPT = """
             directory=$(mktemp -d)
             trap 'rm -rf "$directory"' EXIT

@@ -5,20 +5,20 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// The serial output of virtual machines' kernels.
+/// Reads the serial console logs of virtual machines.
 final class Consoles {
     private static final int TAIL_LINES = 10;
     private static final int TAIL_BYTES_MAX = 64 << 10;
 
     private Consoles() {}
 
-    /// The last lines, or a text that says there are none.
+    /// Returns the last ten non-blank lines of a console log, indented, or `(nothing)` if the log is missing.
     static String tail(Path log) throws IOException {
         if (!Files.exists(log)) {
             return "  (nothing)";
         }
         try (var in = Files.newInputStream(log)) {
-            // The machine decides how long its log is.
+            // The guest controls the size of the log, so read only the end.
             in.skipNBytes(Math.max(0, Files.size(log) - TAIL_BYTES_MAX));
             var lines = new String(in.readNBytes(TAIL_BYTES_MAX), StandardCharsets.ISO_8859_1)
                     .lines()

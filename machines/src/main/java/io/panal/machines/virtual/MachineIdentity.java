@@ -14,12 +14,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/// A virtual machine's name, address and key. Its kernel gets them on the command line, or cloud-init on a disk if
-/// the image is not ours.
+/// Passes the host name, IP address and SSH key to a virtual machine. Panal's base image receives these settings
+/// on the kernel command line, and other images on a cloud-init disk.
 ///
-/// @param subnet the network that this host shares with it
+/// @param subnet the network that this host shares with the machine
 public record MachineIdentity(Machine machine, MachineFolder folder, MachineSubnet subnet) {
-    /// The key with which this host logs in to the machine as root.
+    /// Returns the SSH settings with which this host logs in to the machine as root.
     public SshLogin login() {
         return new SshLogin(SshLogin.ROOT, SshLogin.DEFAULT_PORT, privateKeyFile().toString());
     }
@@ -28,7 +28,7 @@ public record MachineIdentity(Machine machine, MachineFolder folder, MachineSubn
         return folder.path().resolve("id");
     }
 
-    /// Creates the key unless it exists.
+    /// Generates the Ed25519 key pair for SSH logins to the machine, unless the key exists.
     public void ensureSshKey() throws IOException {
         if (!Files.exists(privateKeyFile())) {
             HostCommand.script(
@@ -42,9 +42,9 @@ public record MachineIdentity(Machine machine, MachineFolder folder, MachineSubn
         return Files.readString(privateKeyFile().resolveSibling("id.pub")).strip();
     }
 
-    /// The kernel's command line, with the settings for the base image's script `panal-machine`.
+    /// Returns the kernel command line, with the settings that the base image's `panal-machine` script reads.
     ///
-    /// @param gateway the default route; empty if another interface provides it
+    /// @param gateway the default gateway; empty if another interface provides the default route
     String commandLine(Optional<Address> gateway, List<String> resolvers) throws IOException {
         return String.join(
                 " ",
@@ -57,7 +57,7 @@ public record MachineIdentity(Machine machine, MachineFolder folder, MachineSubn
                 "panal.key=" + publicKey().split(" ", 3)[1]);
     }
 
-    /// This host's resolvers that a machine can reach.
+    /// Returns the addresses of this host's DNS servers that a machine can reach.
     static List<String> resolvers() throws IOException {
         return EtcFiles.resolvers()
                 .lines()
@@ -66,9 +66,10 @@ public record MachineIdentity(Machine machine, MachineFolder folder, MachineSubn
                 .toList();
     }
 
-    /// Writes the files of cloud-init's data source NoCloud. The label of their disk must be `cidata`.
+    /// Writes the files of cloud-init's NoCloud data source. The disk that holds these files must have the label
+    /// `cidata`.
     ///
-    /// @return their directory
+    /// @return the directory with the files
     Path writeCloudInitSeed(List<String> resolvers) throws IOException {
         var seed = Files.createDirectories(folder.path().resolve("seed"));
         MachineStorage.writeAtomically(seed.resolve("meta-data"), """

@@ -18,13 +18,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// A virtual machine in a QEMU process, on the bridge of this host's machines.
+/// Runs a virtual machine as a QEMU process, attached to the bridge that this host's machines share.
 ///
-/// @param networkLockFile the lock for creating networks
+/// @param networkLockFile the file that is locked while the machine network is created
 public record Qemu(MachineSite site, Driver.Virtual driver, MachineIdentity identity, Path networkLockFile)
         implements VirtualHardware {
-    /// Whether the processor supports virtualisation. Inside some clouds' machines /dev/kvm exists without it, and
-    /// few kernels start.
+    /// Returns whether KVM acceleration is usable: `/dev/kvm` is writable and the CPU has virtualization
+    /// extensions.
+    ///
+    /// In some cloud instances `/dev/kvm` exists without the extensions, and few kernels boot there.
     public static boolean isKvmAvailable() throws IOException {
         return Files.isWritable(Path.of("/dev/kvm"))
                 && Files.readString(Path.of("/proc/cpuinfo")).matches("(?s).*\\b(vmx|svm)\\b.*");
@@ -42,7 +44,8 @@ public record Qemu(MachineSite site, Driver.Virtual driver, MachineIdentity iden
         return folder().path().resolve("console.log");
     }
 
-    /// The disk contains only the differences from the one on which it is based.
+    /// Creates the machine's qcow2 disk, which stores only the differences from the backing image, and warns if
+    /// the host lacks KVM.
     @Override
     public void create(Consumer<String> steps) throws IOException {
         var usesBaseImage = driver.image().isEmpty();
@@ -86,7 +89,8 @@ public record Qemu(MachineSite site, Driver.Virtual driver, MachineIdentity iden
         return process().find().isPresent();
     }
 
-    /// Its network interface is on the bridge while it is running.
+    /// Starts QEMU in the background. The machine's TAP interface is attached to the host bridge while the machine
+    /// runs.
     @Override
     public void start() throws IOException {
         ExclusiveFileLock.runLocked(networkLockFile, _ -> LocalHost.ensureNetwork(site, driver.subnet()));
@@ -103,12 +107,15 @@ public record Qemu(MachineSite site, Driver.Virtual driver, MachineIdentity iden
         }
     }
 
+    /// Returns the QEMU command line for this machine.
+    ///
+    /// @param ifupScript the script with which QEMU attaches the TAP interface to the bridge
     List<String> command(Path ifupScript, boolean usesKvm) throws IOException {
         var machine = identity.machine();
         var command = new ArrayList<>(
                 List.of("qemu-system-x86_64", "-name", machine.name().text()));
         command.addAll(List.of("-machine", "q35", "-nodefaults", "-display", "none"));
-        // The emulated processor is the oldest on which Debian's programs and Java run well.
+        // Westmere is the oldest emulated CPU on which Debian's programs and Java run well.
         command.addAll(
                 usesKvm
                         ? List.of("-accel", "kvm", "-cpu", "host")
@@ -150,7 +157,8 @@ public record Qemu(MachineSite site, Driver.Virtual driver, MachineIdentity iden
         process().kill();
     }
 
-    /// All of its files are in the folder.
+    /// Kills the QEMU process. Nothing else needs removal, because all files of the machine are in the machine's
+    /// folder.
     @Override
     public void delete() throws IOException {
         kill();

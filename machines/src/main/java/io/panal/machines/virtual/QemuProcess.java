@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 
-/// The QEMU process of a machine's folder, independent of the record.
+/// Finds and kills a machine's QEMU process using only the machine's folder, without the stored configuration.
 public record QemuProcess(MachineFolder folder) {
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
@@ -22,7 +22,8 @@ public record QemuProcess(MachineFolder folder) {
         return folder.path().resolve("disk.qcow2");
     }
 
-    /// Another process may have the stored id by now, so its command line must contain the machine's disk.
+    /// Returns the running QEMU process that the PID file names, if any. The PID may have been reused, so the
+    /// process's command line must contain the machine's disk.
     Optional<ProcessHandle> find() throws IOException {
         try {
             var pid = Files.readString(pidFile()).strip();
@@ -37,7 +38,7 @@ public record QemuProcess(MachineFolder folder) {
         return Polling.awaitCondition(() -> find().isEmpty(), timeout, POLL_INTERVAL);
     }
 
-    /// Kills the process; does nothing if there is none.
+    /// Kills the QEMU process, if running, and waits up to ten seconds for the exit.
     public void kill() throws IOException {
         find().ifPresent(ProcessHandle::destroyForcibly);
         awaitExit(EXIT_TIMEOUT);

@@ -16,17 +16,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// A virtual machine in Oracle VirtualBox, controlled by VBoxManage as its manual describes (chapter "VBoxManage").
+/// Runs a virtual machine in Oracle VirtualBox through VBoxManage, following the manual's chapter "VBoxManage".
 ///
-/// As in docker-machine, it has two network interfaces: one to the outside, translated by VirtualBox, and one to
-/// this host.
+/// As in docker-machine, the machine has two network interfaces: NAT for external traffic, and host-only for this
+/// host.
 ///
-/// @param program VBoxManage
+/// @param program the name or path of the VBoxManage executable
 public record VirtualBox(MachineSite site, Driver.Virtual driver, MachineIdentity identity, String program)
         implements VirtualHardware {
     public static final String PROGRAM = "VBoxManage";
 
-    /// VirtualBox's DNS server in its translated network.
+    /// The address of the DNS server that VirtualBox provides in a NAT network.
     private static final List<String> RESOLVERS = List.of("10.0.2.3");
 
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(30);
@@ -49,7 +49,9 @@ public record VirtualBox(MachineSite site, Driver.Virtual driver, MachineIdentit
         register(base.disk());
     }
 
-    /// Creates network, disk and machine, in this order, because each refers to the previous ones.
+    /// Creates the host-only adapter, the disk and the virtual machine in VirtualBox, in dependency order.
+    ///
+    /// @param base the raw image to convert into the machine's disk
     void register(Path base) throws IOException {
         var adapter = ensureHostOnlyAdapter(driver.subnet());
         var disk = file("disk.vdi").toString();
@@ -95,7 +97,8 @@ public record VirtualBox(MachineSite site, Driver.Virtual driver, MachineIdentit
                 medium);
     }
 
-    /// The host's adapter with the network's address, created if necessary.
+    /// Returns the name of the host-only adapter that has the subnet's gateway address, creating the adapter if
+    /// necessary.
     private String ensureHostOnlyAdapter(MachineSubnet subnet) throws IOException {
         if (Files.exists(Path.of("/sys/class/net", LocalHost.bridge(site, subnet)))) {
             throw new MachineFailure("machines of another driver use the network %s: choose another one with --cidr"
@@ -119,7 +122,7 @@ public record VirtualBox(MachineSite site, Driver.Virtual driver, MachineIdentit
             run("hostonlyif", "ipconfig", adapter, "--ip", subnet.gateway().toString(), "--netmask", subnet.netmask());
         } catch (MachineFailure refused) {
             run("hostonlyif", "remove", adapter);
-            // Since 6.1.28 VirtualBox allows only 192.168.56.0/21, unless that file lists more.
+            // Since 6.1.28 VirtualBox allows only 192.168.56.0/21, unless /etc/vbox/networks.conf lists more.
             throw new MachineFailure(
                     "%s%nIf VirtualBox does not allow this network, allow it or choose another one with --cidr:%n  echo '* %s' >>/etc/vbox/networks.conf"
                             .formatted(refused.getMessage(), subnet.cidr()),
@@ -157,7 +160,7 @@ public record VirtualBox(MachineSite site, Driver.Virtual driver, MachineIdentit
         return Consoles.tail(file("console.log"));
     }
 
-    /// Removes the machine from VirtualBox, with its disk.
+    /// Powers the machine off, unregisters the machine from VirtualBox and deletes the disk.
     @Override
     public void delete() throws IOException {
         if (Files.exists(file("virtualbox"))) {
@@ -166,6 +169,7 @@ public record VirtualBox(MachineSite site, Driver.Virtual driver, MachineIdentit
         }
     }
 
+    /// Runs VBoxManage with the given arguments and returns stdout. Throws on a nonzero exit status.
     private String run(String... words) throws IOException {
         var command = new ArrayList<>(List.of(program));
         command.addAll(List.of(words));

@@ -4,29 +4,31 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/// One virtual machine in its hypervisor.
+/// Controls the lifecycle of a single virtual machine in a hypervisor.
 public interface VirtualHardware {
-    /// Creates the machine with its own disk.
+    /// Creates the virtual machine and a dedicated disk, without starting the machine.
     ///
-    /// @param steps gets a line before a step that takes long
+    /// @param steps the callback that receives a message before each slow step
     void create(Consumer<String> steps) throws IOException;
 
+    /// Returns whether the virtual machine is powered on.
     boolean isRunning() throws IOException;
 
-    /// Starts the machine and connects its network; booting continues after the return.
+    /// Powers the machine on and connects the network. Returns without waiting for the boot to finish.
     void start() throws IOException;
 
-    /// Waits until the machine has shut itself down.
+    /// Waits until the virtual machine has shut down.
     ///
-    /// @return whether it has
+    /// @return false if the machine still runs after the timeout
     boolean awaitShutdown(Duration timeout) throws IOException;
 
-    /// Cuts the machine's power; does nothing if it is not running.
+    /// Powers the machine off without a shutdown. Does nothing if the machine is not running.
     void kill() throws IOException;
 
-    /// Removes the machine and its disk, if they exist, but not the machine's folder.
+    /// Removes the virtual machine and the disk from the hypervisor, if present. Does not delete the machine's
+    /// folder.
     void delete() throws IOException;
 
-    /// The last lines of its kernel's output.
+    /// Returns the last lines that the guest kernel wrote to the serial console.
     String consoleTail() throws IOException;
 }

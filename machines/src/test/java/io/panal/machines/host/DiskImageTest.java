@@ -16,7 +16,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tests the guard of a power cut. No test here may call `shutDown`: with a broken guard, it would stop this host.
+/// Verifies the safety check that limits a simulated power failure to the machine's own loop device.
+///
+/// No test here may call `shutDown`: with a broken check, the call would stop this host.
 @RequiresRoot
 class DiskImageTest {
     @TempDir

@@ -7,7 +7,8 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Runs each script with its own network namespace and its own `/run`.
+/// Verifies the scripts that enable IP forwarding for machines and restore the previous setting. Each script runs
+/// with a separate network namespace and `/run`.
 @RequiresRoot
 class ForwardingTest {
     private static final String PRINT_SETTING = "cat /proc/sys/net/ipv4/ip_forward\n";

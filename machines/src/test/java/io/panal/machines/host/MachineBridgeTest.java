@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/// Runs the scripts in their own network namespace.
+/// Verifies that the firewall rules of the machines' bridges can be saved, reloaded and repaired. Runs the scripts
+/// in a separate network namespace.
 @RequiresRoot
 class MachineBridgeTest {
     private static final MachineSite SITE = new MachineSite(Path.of("/unused"), List.of("true"), List.of(), Map.of());

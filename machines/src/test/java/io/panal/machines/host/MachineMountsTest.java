@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/// Verifies which host paths are bind-mounted into a machine or hidden, and which DNS servers a machine inherits.
 class MachineMountsTest {
     private static final String ROOT = "27 1 254:0 / / rw - ext4 /dev/vda rw";
 

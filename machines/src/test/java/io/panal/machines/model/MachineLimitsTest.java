@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Verifies the parsing and validation of a machine's CPU, memory and disk limits.
 class MachineLimitsTest {
     @ParameterizedTest(name = "cpus {0}, memory {1}, disk {2}")
     @CsvSource(textBlock = """

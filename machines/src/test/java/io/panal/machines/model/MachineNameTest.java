@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/// Verifies that a machine's name must be a DNS label.
 class MachineNameTest {
     @ParameterizedTest
     @ValueSource(strings = {"a", "node-1", "docker-swarm-manager-1", "Node1", "1st"})

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Verifies the parsing of the machines' subnet, and the allocation of addresses from the subnet.
 class MachineSubnetTest {
     @Test
     void addressesAreAllocatedFrom100AndThenFromTheRest() throws Exception {

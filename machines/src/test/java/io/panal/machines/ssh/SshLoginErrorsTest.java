@@ -10,6 +10,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Verifies that SSH login errors are explained with a remedy, and that a remote host is checked before
+/// provisioning.
 class SshLoginErrorsTest {
     private static Ssh ssh(int port) throws Exception {
         return new Ssh(Address.parse("10.0.0.5"), new SshLogin("ana", port, ""), Path.of("/storage/known_hosts"));

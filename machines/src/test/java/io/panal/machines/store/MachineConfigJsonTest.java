@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/// Verifies how a machine's `config.json` is stored in docker-machine's format, and how the storage is locked.
 class MachineConfigJsonTest {
     @TempDir
     Path directory;

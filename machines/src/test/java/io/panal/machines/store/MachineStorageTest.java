@@ -9,6 +9,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/// Verifies that [MachineStorage] restricts the permissions of the directories with keys and disks.
 class MachineStorageTest {
     @TempDir
     Path folder;

@@ -8,6 +8,8 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/// Verifies the QEMU command line, the cloud-init seed and the PID file of a virtual machine, without starting
+/// QEMU.
 class QemuTest {
     @TempDir
     Path storage;

@@ -13,7 +13,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Checks the calls of VBoxManage and their order. A replacement records them and prints VBoxManage's answers.
+/// Verifies the calls of `VBoxManage` and their order. A fake script records the calls and prints the output of
+/// the real program.
 class VirtualBoxTest {
     private static final String FAKE_VBOXMANAGE = """
             #!/bin/sh

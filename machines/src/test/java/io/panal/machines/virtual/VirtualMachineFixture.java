@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// The plan for a virtual machine `vm-1` at 10.231.30.100, with its key.
+/// The settings and the SSH key of a test's virtual machine `vm-1` at 10.231.30.100.
 record VirtualMachineFixture(MachineSite site, Driver.Virtual driver, MachineIdentity identity) {
     static VirtualMachineFixture create(Path storage, Hypervisor hypervisor, String image) throws IOException {
         var subnet = MachineSubnet.parse("10.231.30.1/24");

@@ -21,29 +21,37 @@ import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// What a manager remembers of where logs are kept, so that it need not ask all nodes. None of it is stored: it
-/// sees tasks go, and asks each node once about the time before its last snapshot.
+/// Tracks on a manager which nodes retain the logs of removed tasks, so that a log request need not query all
+/// nodes.
+///
+/// Nothing is persisted: the manager observes task deletions, and surveys each node once for the tasks deleted
+/// before the last Raft snapshot.
 public final class LogHolders {
     private static final int SERVED_TASKS_MAX = 2 * LogRetention.LOGS_MAX;
     private static final Duration RETRY_DELAY = Duration.ofSeconds(30);
 
-    /// A removed task whose lines a client has got.
+    /// A removed task whose log lines were sent to a client, with the node that retains the log.
     public record ServedTask(KeptTask task, Id<Node> node) {
+        /// Returns the location from which to read only this task's retained log.
         public LogSearch.Holder holder() {
             return new LogSearch.Holder(node, List.of(task.id().value()), true);
         }
     }
 
-    /// True if this manager has seen the task itself, and false if only the node says so.
+    /// The nodes that retain logs, by service. The flag is true if this manager has seen the task, and false if
+    /// only the node reports the task.
     private final Map<Id<Service>, Map<Id<Node>, Boolean>> holders = new HashMap<>();
     private final Set<Id<Node>> surveyedNodes = new HashSet<>();
     private final Map<Id<Node>, Deadline> retryDeadlines = new HashMap<>();
     private final SequencedMap<String, ServedTask> servedTasks = new LinkedHashMap<>();
     private final Set<Id<Service>> servicesFromSnapshot = new HashSet<>();
 
-    /// Requests share one survey.
+    /// The lock that lets concurrent log requests share one survey of the nodes.
     final ReentrantLock surveyLock = new ReentrantLock();
 
+    /// Records the nodes of the tasks that a committed batch deletes, and drops the entries of deleted services.
+    ///
+    /// @param before the cluster state before the batch
     public synchronized void onBatchApplied(View before, Batch batch) {
         for (Change change : batch.changes()) {
             if (change instanceof Change.Delete(String kind, String id) && kind.equals(Kind.TASK.name())) {
@@ -63,7 +71,9 @@ public final class LogHolders {
         }
     }
 
-    /// A snapshot does not say which tasks have gone before it.
+    /// Marks all nodes as not yet surveyed, after this manager has loaded a Raft snapshot.
+    ///
+    /// A snapshot lacks the tasks that were deleted earlier, so each node must be queried again.
     public synchronized void onSnapshotRestored(View view) {
         surveyedNodes.clear();
         servicesFromSnapshot.clear();
@@ -75,6 +85,8 @@ public final class LogHolders {
         return holders.computeIfAbsent(service, _ -> new HashMap<>());
     }
 
+    /// Returns the nodes that retain a service's logs, each with a flag for whether this manager has seen the
+    /// task.
     synchronized Map<Id<Node>, Boolean> holdersOf(Id<Service> service) {
         return Map.copyOf(holders.getOrDefault(service, Map.of()));
     }
@@ -107,7 +119,8 @@ public final class LogHolders {
         }
     }
 
-    /// Docker's client inspects the task of each line, and fails if there is none.
+    /// Returns a removed task whose lines were recently sent to a client. Docker's client inspects the task of
+    /// each log line, and fails if the task is missing.
     public synchronized Optional<ServedTask> findServedTask(String task, View view) {
         return Optional.ofNullable(servedTasks.get(task))
                 .filter(found -> view.tasks().find(found.task().id()).isEmpty());

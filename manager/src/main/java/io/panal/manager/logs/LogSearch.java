@@ -37,7 +37,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// Finds and reads kept logs for a manager. Nodes may be dead, slow or hostile.
+/// Finds and reads the retained logs of removed tasks across nodes, for a manager. Nodes may be dead, slow or
+/// compromised.
 public record LogSearch(LogHolders holders, Link link) {
     private static final System.Logger LOG = System.getLogger(LogSearch.class.getName());
     private static final int CONCURRENT_NODES_MAX = 100;
@@ -45,18 +46,20 @@ public record LogSearch(LogHolders holders, Link link) {
     private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(20);
     private static final LogReceiver DISCARDING_RECEIVER = (_, _, _) -> {};
 
-    /// The way to a node's `KeptLogs`.
+    /// The transport by which a manager queries a node's `KeptLogs`.
     public interface Link {
+        /// Sends a query for retained logs to a node, and streams the response to the receiver.
         void query(Id<Node> node, KeptQuery query, LogReceiver receiver) throws IOException, InterruptedException;
     }
 
-    /// A node to read from.
+    /// A node from which to read retained logs.
     ///
-    /// @param ids ids of services or tasks
-    /// @param isExpected whether the output is incomplete without it
+    /// @param ids the IDs of the services or tasks to read
+    /// @param isExpected whether the output is incomplete without this node
     public record Holder(Id<Node> node, List<String> ids, boolean isExpected) {}
 
-    /// A node that was drained before it went down is off on purpose.
+    /// Returns the nodes that retain logs of a service's removed tasks, surveying the nodes first if needed. Omits
+    /// a down node that was drained or has left, because that node is off on purpose.
     public List<Holder> findHolders(Id<Service> service, View view) throws InterruptedException {
         if (holders.predatesSnapshot(service)) {
             try (var _ = HeldLock.lockInterruptibly(holders.surveyLock)) {
@@ -75,7 +78,8 @@ public record LogSearch(LogHolders holders, Link link) {
         return found;
     }
 
-    /// Asks all nodes for removed services of this name or id.
+    /// Queries all live nodes for retained logs of removed services with this name or ID, and returns the nodes
+    /// with logs that the user may see.
     public List<Holder> findHoldersOfRemoved(String name, View view, Optional<User> user) throws InterruptedException {
         List<Holder> found = new ArrayList<>();
         survey(liveNodes(view).toList(), List.of(name), (node, examples) -> {
@@ -95,6 +99,8 @@ public record LogSearch(LogHolders holders, Link link) {
         return view.nodes().all().stream().filter(node -> !node.isDown()).map(Node::id);
     }
 
+    /// Queries nodes in parallel for one sample task of each service with retained logs, and records the nodes
+    /// that time out.
     private void survey(List<Id<Node>> nodes, List<String> names, BiConsumer<Id<Node>, List<KeptTask>> onResponse)
             throws InterruptedException {
         var query = new KeptQuery(names, List.of(), Optional.empty());
@@ -127,16 +133,17 @@ public record LogSearch(LogHolders holders, Link link) {
         return tasks;
     }
 
-    /// Where lines go.
+    /// The client that receives retained log lines.
     ///
-    /// @param user empty for an administrator
-    /// @param receivers gives the receiver for the lines of an [origin][LogPlan#origin]
-    /// @param missing learns of each expected node that fails or stays silent, unless the client follows
+    /// @param user the requesting user; empty for an administrator
+    /// @param receivers the supplier of the receiver for the lines of one [LogPlan#origin]
+    /// @param missing the callback for each expected node that fails or times out; not called if the client
+    ///     follows the log
     public record Output(
             Optional<User> user, Function<Map<String, String>, LogReceiver> receivers, Consumer<Id<Node>> missing) {}
 
-    /// Begins to read the logs of the tasks that the view does not list. Waits a moment for them, so that old
-    /// lines come first.
+    /// Starts reading, in the background, the logs of tasks that the cluster state no longer lists. Waits up to a
+    /// second, so that old lines come first.
     public void read(List<Holder> nodes, LogQuery lines, View view, Output output, Executor readers)
             throws InterruptedException {
         var done = new CountDownLatch(nodes.size());
@@ -149,6 +156,7 @@ public record LogSearch(LogHolders holders, Link link) {
         boolean _ = done.await(1, TimeUnit.SECONDS);
     }
 
+    /// Streams one node's retained logs that the user may see, and reports an expected node that fails or stalls.
     private void read(Holder holder, LogQuery lines, View view, Output output) throws InterruptedException {
         List<Id<Task>> listed = view.tasksOn(holder.node()).stream()
                 .filter(task -> holder.ids().contains(task.serviceId().value()) && isListed(task.id(), view))
@@ -185,7 +193,8 @@ public record LogSearch(LogHolders holders, Link link) {
         }
     }
 
-    /// The tasks of a removed service are still in the state while they stop.
+    /// Returns whether both a task and its service exist in the cluster state. The tasks of a removed service
+    /// remain in the state while stopping.
     private static boolean isListed(Id<Task> task, View view) {
         return view.tasks()
                 .find(task)
@@ -193,10 +202,11 @@ public record LogSearch(LogHolders holders, Link link) {
                 .isPresent();
     }
 
-    /// Passes lines to the receiver of the task that was named last.
+    /// Routes a node's log lines to the receiver of the most recently announced task.
     private static final class TaskDemultiplexer implements LogReceiver {
         final AtomicBoolean hasProgressed = new AtomicBoolean();
-        /// A slow client is no silent node.
+        /// Indicates a write to the client in progress, so that a slow client is not mistaken for an
+        /// unresponsive node.
         volatile boolean isWritingToClient;
 
         private final Function<KeptTask, LogReceiver> receivers;

@@ -22,9 +22,10 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 
-/// Admits nodes that present a valid join token of the cluster's state.
+/// Admits nodes that present a valid join token into the swarm, and approves the renewal of node certificates.
 final class Admissions implements Enrollment {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    /// Limits the concurrent signing requests to an external CA.
     private static final int EXTERNAL_CALLS_MAX = 8;
     private static final String WRONG_TOKEN = "A valid join token is necessary to join this cluster";
     private static final String NO_LEADER = "the swarm has no leader at the moment";
@@ -36,7 +37,9 @@ final class Admissions implements Enrollment {
     private final Optional<Identity> identity;
     private final Semaphore externalCalls = new Semaphore(EXTERNAL_CALLS_MAX);
 
-    /// @param identity what this manager shows to an external CA
+    /// Creates the handler of join and certificate renewal requests.
+    ///
+    /// @param identity the client certificate that this manager presents to an external CA
     Admissions(
             ClusterState state,
             Optional<Identity> identity,
@@ -49,13 +52,17 @@ final class Admissions implements Enrollment {
         this.leaderAddress = leaderAddress;
     }
 
-    /// During a rotation nodes still trust the former root, which has signed the next one.
+    /// Returns the root CA certificate that all nodes trust. During a rotation this is still the previous root,
+    /// which has cross-signed the next root.
     @Override
     public List<X509Certificate> roots() {
         return root.certificate().stream().toList();
     }
 
-    /// Every manager can check tokens, so callers without one are neither sent to the leader nor told its address.
+    /// Returns the rejection of an invalid join token; empty for a valid token.
+    ///
+    /// Every manager can validate tokens, so a caller without a valid token is never redirected to the leader and
+    /// never learns the leader's address.
     @Override
     public Optional<Verdict> validateToken(String token) {
         Optional<Cluster> cluster = state.view().cluster();
@@ -116,7 +123,8 @@ final class Admissions implements Enrollment {
                 new NodeName(id.value(), role.get(), cluster.get().id().value()));
     }
 
-    /// The token never changes the node's role, and a worker's token never brings a manager's certificate.
+    /// Approves a new certificate for a known node that joins again. The token never changes the node's role, and
+    /// a worker token never yields a manager's certificate.
     private Verdict readmit(Applicant applicant, NodeRole tokenRole, Cluster cluster) {
         Optional<Node> node = applicant
                 .previousName(roots())
@@ -181,7 +189,9 @@ final class Admissions implements Enrollment {
                 new NodeName(id, role, cluster.id().value()));
     }
 
-    /// An external CA signs before the admission, so that its failure leaves no node in the swarm's state.
+    /// Runs a node's admission, and returns the verdict that grants the node's certificate.
+    ///
+    /// An external CA signs before the admission, so that a failure of the CA leaves no node in the cluster state.
     private Verdict admitAndCertify(Supplier<Response> admission, Cluster cluster, NodeName name) {
         Optional<ExternalCaSigner> external = SwarmKeys.externalCa(
                 cluster.authority(), cluster.spec().caConfig().externalCas(), identity);

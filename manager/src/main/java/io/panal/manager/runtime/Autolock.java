@@ -16,8 +16,8 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 
-/// Encrypts a manager's keys on disk with the swarm's present unlock key, or stores them in plain text if autolock is
-/// off.
+/// Keeps a manager's keys on disk encrypted with the swarm's current unlock key, or in plain text while autolock
+/// is off.
 public final class Autolock implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(Autolock.class.getName());
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -31,7 +31,9 @@ public final class Autolock implements AutoCloseable {
     private final Runnable unwatch;
     private final Thread thread = LastingThreads.virtual("key-lock").unstarted(this::run);
 
-    /// @param renew requests a new certificate with a new key; must not block
+    /// Starts a thread that re-encrypts the keys whenever the swarm's unlock key changes.
+    ///
+    /// @param renew the callback that requests a new certificate with a new key; must not block
     public Autolock(ManagerRole manager, CertificateFiles files, Identity identity, Runnable renew) {
         this.manager = manager;
         this.files = files;
@@ -54,7 +56,7 @@ public final class Autolock implements AutoCloseable {
             while (true) {
                 changes.acquire();
                 int _ = changes.drainPermits();
-                // A restarted manager replays its log from the beginning and would see former unlock keys.
+                // A restarted manager replays the log from the beginning, and would see previous unlock keys.
                 while (!manager.catchUp(TIMEOUT)) {
                     Thread.sleep(RETRY_DELAY);
                 }
@@ -68,7 +70,9 @@ public final class Autolock implements AutoCloseable {
         }
     }
 
-    /// @return false if it must be tried again
+    /// Re-encrypts the keys on disk and rotates the log's encryption key, if the unlock key has changed.
+    ///
+    /// @return false if a retry is needed
     private synchronized boolean applyUnlockKey() {
         if (Thread.currentThread().isInterrupted() || manager.view().cluster().isEmpty()) {
             return true;
@@ -93,13 +97,13 @@ public final class Autolock implements AutoCloseable {
         }
     }
 
-    /// Distinguishes unlock keys without revealing them.
+    /// Returns a 64-bit hash that identifies an unlock key without revealing the key.
     private static long fingerprint(EncryptionKey key) {
         byte[] digest = Hashes.sha256().digest(key.toBytes());
         return ByteBuffer.wrap(digest).getLong();
     }
 
-    /// Waits for a change of the files that is under way; none follows.
+    /// Stops following the unlock key. Waits for a running change of the key files; no change follows.
     @Override
     public synchronized void close() {
         unwatch.run();

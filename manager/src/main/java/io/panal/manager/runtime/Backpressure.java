@@ -9,13 +9,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Makes a node's message wait while the leader has no room for it, without costing the node its leases.
+/// Blocks a node's message while the leader has no capacity, without letting the leases of the node's fenced tasks
+/// expire.
 ///
-/// A session's requests for leases stand behind its waiting message. So a node with fenced tasks waits only briefly.
-/// Then its session is degraded: it serves only heartbeats and leases, and ends when the leader has room again. The
-/// next session begins with the node's full state, which makes up for the dropped messages.
+/// A session's lease requests queue behind the blocked message, so a node with fenced tasks waits only briefly.
+/// The session is then degraded: only heartbeats and leases are served, and the session ends when the leader has
+/// capacity again. The next session begins with the node's full state, which makes up for the dropped messages.
 final class Backpressure {
-    /// Limits the time for all messages in a row that have to wait.
+    /// Limits the total wait of consecutive blocked messages from a node that holds leases.
     private static final Duration LEASE_HOLDER_TIMEOUT = Duration.ofSeconds(5);
 
     private final ClusterState state;
@@ -23,9 +24,10 @@ final class Backpressure {
     private final Map<NodeSession, Deadline> deadlines = new ConcurrentHashMap<>();
     private final Set<NodeSession> degraded = ConcurrentHashMap.newKeySet();
 
-    /// Takes the room for one message.
+    /// A bounded resource, such as the leader's mailbox, that a message needs a share of.
     @FunctionalInterface
     interface Capacity {
+        /// Acquires the capacity for one message, and returns false on timeout.
         boolean tryAcquire(Duration timeout) throws InterruptedException;
     }
 
@@ -34,7 +36,8 @@ final class Backpressure {
         this.liveness = liveness;
     }
 
-    /// Passes a message to the manager's mailbox, and returns false if it is dropped instead.
+    /// Adds a message to the manager's mailbox, waiting if the mailbox is full. Returns false if the message was
+    /// dropped.
     boolean enqueue(NodeSession session, Capacity mailbox) throws InterruptedException {
         if (!isDegraded(session) && mailbox.tryAcquire(Duration.ZERO)) {
             deadlines.remove(session);
@@ -43,7 +46,9 @@ final class Backpressure {
         return await(session, mailbox);
     }
 
-    /// Waits for room, and returns false if the session is closed or degraded instead.
+    /// Waits for capacity for a session's message. On timeout, degrades or closes the session.
+    ///
+    /// @return false if the message must be dropped
     boolean await(NodeSession session, Capacity capacity) throws InterruptedException {
         if (isDegraded(session)) {
             return false;
@@ -75,6 +80,7 @@ final class Backpressure {
                 .anyMatch(task -> task.fence().isPresent() && !task.isEnded());
     }
 
+    /// Returns whether the session has dropped a message, and now serves only heartbeats and leases.
     boolean isDegraded(NodeSession session) {
         return degraded.contains(session);
     }

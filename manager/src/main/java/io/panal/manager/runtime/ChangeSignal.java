@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// Wakes threads that wait for something to change.
+/// A counter of notifications on which threads can wait for a state change.
 ///
 /// Read the count, then check the state, then wait: a signal in between is not lost.
 public final class ChangeSignal {
@@ -13,13 +13,14 @@ public final class ChangeSignal {
     private final Condition changed = lock.newCondition();
     private long count;
 
-    /// How many signals there have been.
+    /// Returns the number of signals so far, to pass to [#await].
     public long count() {
         try (var _ = HeldLock.lock(lock)) {
             return count;
         }
     }
 
+    /// Increments the count and wakes all waiting threads.
     public void signal() {
         try (var _ = HeldLock.lock(lock)) {
             count++;
@@ -27,10 +28,10 @@ public final class ChangeSignal {
         }
     }
 
-    /// Waits until there have been more signals than `seen`.
+    /// Waits until the number of signals exceeds `seen`.
     ///
-    /// @param timeout does not wait if negative
-    /// @return whether there was a signal in time
+    /// @param timeout the longest wait; a negative value means no wait
+    /// @return false on timeout
     public boolean await(long seen, Duration timeout) throws InterruptedException {
         long left = timeout.toNanos();
         try (var _ = HeldLock.lock(lock)) {

@@ -28,13 +28,15 @@ import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.exc.JacksonIOException;
 
-/// This manager's copy of the cluster's state; notifies watchers of changes.
+/// Holds this manager's copy of the cluster state, applies committed Raft entries, and notifies watchers of
+/// changes.
 public final class ClusterState implements ReplicatedState {
-    /// A restored swarm's log begins with its state in parts of this size, far fewer than lie between two
-    /// snapshots.
+    /// The size of the chunks in which a restored swarm's state is written at the beginning of the new log. The
+    /// chunks are far fewer than the entries between two snapshots.
     static final int PART_BYTES = 1 << 20;
 
-    /// The first byte of such an entry. That of a batch is the colon of Smile's header.
+    /// The first byte of a log entry that holds a chunk of a restored state. A batch begins with the colon of
+    /// Smile's header instead.
     private static final byte PART_MARKER = 'p';
     private static final byte LAST_PART_MARKER = 'l';
 
@@ -45,37 +47,46 @@ public final class ClusterState implements ReplicatedState {
     private volatile View view = View.EMPTY;
     private volatile Optional<Proposed> proposed = Optional.empty();
 
+    /// The batch that this manager proposed last, with the serialized log entry, cached to avoid decoding on
+    /// commit.
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Proposed(Batch batch, byte[] entry) {}
 
-    /// Receives each change after it is applied, on the log's thread; must not block.
+    /// A callback for each applied change of the cluster state. Runs on the log's thread, and must not block.
     @FunctionalInterface
     public interface Watcher {
+        /// Handles a change of the cluster state. The batch is empty if a snapshot was restored.
         void onApplied(View before, Batch batch, View after);
     }
 
+    /// Returns the latest applied cluster state, which is immutable.
     public View view() {
         return view;
     }
 
+    /// Returns the index of the nodes that keep the logs of removed tasks.
     public LogHolders logHolders() {
         return logHolders;
     }
 
-    /// @return unregisters the watcher
+    /// Registers a watcher for all further changes of the state.
+    ///
+    /// @return an action that unregisters the watcher
     public Runnable watch(Watcher watcher) {
         watchers.add(watcher);
         return () -> watchers.remove(watcher);
     }
 
-    /// Waits until this manager's view has at least the given version, which a reply of the leader named.
+    /// Waits until this manager's view has reached a version, such as the version in a response of the leader.
     ///
-    /// @return whether it has, in time
+    /// @return false on timeout
     public boolean await(long version, Duration timeout) throws InterruptedException {
         return await(now -> now.version() >= version, timeout);
     }
 
-    /// @return whether the view has fulfilled the condition in time
+    /// Waits until the cluster state satisfies a condition.
+    ///
+    /// @return false on timeout
     boolean await(Predicate<View> condition, Duration timeout) throws InterruptedException {
         Deadline deadline = Deadline.after(timeout);
         long seen = viewChanged.count();
@@ -85,9 +96,10 @@ public final class ClusterState implements ReplicatedState {
         return condition.test(view);
     }
 
-    /// Encodes a batch that this manager proposes, and keeps one of only tasks, so that it need not decode it.
+    /// Serializes a batch that this manager proposes. A batch that writes only tasks is cached, to skip decoding
+    /// on commit.
     ///
-    /// Other objects may contain a client's text, which the encoding changes if it is not valid Unicode.
+    /// Other objects may contain a client's string with invalid Unicode, which the encoding changes.
     byte[] encodeProposal(Batch batch) {
         byte[] entry = Codec.BINARY.write(batch);
         boolean isOfTasks = batch.changes().stream()
@@ -96,7 +108,7 @@ public final class ClusterState implements ReplicatedState {
         return entry;
     }
 
-    /// The entry with the part of a whole state that begins at `from`.
+    /// Returns the log entry for the chunk of a serialized state that begins at the offset `from`.
     static byte[] partOf(byte[] whole, int from) {
         int length = Math.min(PART_BYTES, whole.length - from);
         return ByteBuffer.allocate(1 + length)

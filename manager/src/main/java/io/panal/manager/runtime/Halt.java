@@ -4,20 +4,23 @@ import io.panal.consensus.log.DamagedLogException;
 import io.panal.consensus.log.DiskFullException;
 import java.io.IOException;
 
-/// Why a manager runs without its log. Its node still runs tasks, and ends the halt when it can.
+/// Describes why a manager is running without the Raft log. The node still runs tasks, and resumes the manager
+/// when possible.
 ///
-/// @param reason sentences for a user
+/// @param reason the explanation for a user
 /// @param alone whether the state is loaded and there is no other manager, so that no newer state can exist
 public record Halt(Cause cause, String reason, boolean alone) {
+    /// The kind of failure that keeps a manager from using the Raft log.
     public enum Cause {
-        /// The disk is full, or takes no writes for another reason.
+        /// The disk is full, or rejects writes for another reason.
         FULL_DISK,
+        /// The stored log is corrupt.
         DAMAGE,
-        /// Such as a port in use.
+        /// Any other failure to start, such as a port in use.
         OTHER
     }
 
-    /// @param failed why the log could not be opened
+    /// Classifies a failure to open the Raft log at startup.
     static Halt atStart(IOException failed) {
         String what = String.valueOf(failed.getMessage());
         return switch (failed) {

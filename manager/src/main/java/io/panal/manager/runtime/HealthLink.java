@@ -5,19 +5,22 @@ import io.panal.core.model.AddressReport;
 import io.panal.core.model.Condition;
 import java.util.List;
 
-/// What a node's roles exchange with the part that watches its health. No method blocks.
+/// Connects a node's worker and manager roles to the health monitoring. No method blocks.
 public interface HealthLink {
-    /// What is wrong with this host at this moment.
+    /// Returns the current faults and warnings of this host.
     List<Condition> conditions();
 
+    /// Returns this node's report on moving (VRRP) addresses, for the leader.
     default AddressReport addresses() {
         return AddressReport.NONE;
     }
 
-    /// The leader does not know this node.
+    /// Handles the leader's notice that this node is not part of the swarm.
     default void onNodeRemoved() {}
 
+    /// Handles new information about the rest of the swarm, such as peers and the clock offset to the leader.
     default void onSurroundingsChanged(Surroundings surroundings) {}
 
+    /// Handles the start of this node's manager role.
     default void onManagerStarted(ManagerRole role) {}
 }

@@ -19,15 +19,16 @@ import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
-/// Tells the leader when the kernels of the nodes' hosts last answered, while one of them does not.
+/// Detects dead hosts for the leader: while any node's host is silent, reports how long ago each host's kernel
+/// last responded.
 ///
-/// Checks the nodes' TCP connections every second. If a host is silent on them, it is also sent ICMP echo requests,
-/// several each second, so that packet loss does not look like a dead host. Hosts that block ICMP are judged by their
-/// connections alone.
+/// Checks the nodes' TCP connections every second. A silent host is also sent several ICMP echo requests each
+/// second, so that packet loss does not look like a dead host. For hosts that block ICMP, only the connections
+/// count.
 final class HostLiveness implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(HostLiveness.class.getName());
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
-    /// Longer than two unanswered TCP probes.
+    /// The time without TCP traffic after which a host counts as silent; longer than two unanswered TCP probes.
     private static final Duration SILENCE_LIMIT = Duration.ofMillis(2_500);
     private static final Duration ECHO_WAIT = Duration.ofMillis(250);
 
@@ -38,7 +39,9 @@ final class HostLiveness implements AutoCloseable {
     private volatile boolean leads;
     private volatile boolean closed;
 
-    /// @param listener receives how long ago each other node's host answered; must not block
+    /// Creates a monitor that stays idle until this manager leads.
+    ///
+    /// @param listener the callback for the time since each other node's host last responded; must not block
     HostLiveness(Id<Node> self, NodeConnections connections, Consumer<Map<Id<Node>, Duration>> listener) {
         this.self = self;
         this.connections = connections;
@@ -89,7 +92,8 @@ final class HostLiveness implements AutoCloseable {
         return peer.sinceLastSegment().compareTo(SILENCE_LIMIT) >= 0;
     }
 
-    /// Repeats until all hosts have answered on their connections, or the connections are closed.
+    /// Pings the silent hosts and reports to the listener, until all hosts respond over TCP again or the
+    /// connections are closed.
     private void probeSilentHosts(TcpSockets sockets) throws IOException {
         Map<InetAddress, Stopwatch> echoes = new HashMap<>();
         Map<Id<Node>, Duration> longest = new TreeMap<>();
@@ -119,7 +123,7 @@ final class HostLiveness implements AutoCloseable {
         return one.compareTo(other) > 0 ? one : other;
     }
 
-    /// Returns the latest answer of each node's host.
+    /// Returns the time since each node's host last responded, by TCP or ICMP.
     private static Map<Id<Node>, Duration> timeSinceResponse(
             List<NodeConnections.Peer> peers, Map<InetAddress, Stopwatch> echoes) {
         Map<Id<Node>, Duration> silences = new TreeMap<>();

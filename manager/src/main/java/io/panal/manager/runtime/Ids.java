@@ -5,7 +5,7 @@ import java.math.BigInteger;
 import java.security.PublicKey;
 import java.security.SecureRandom;
 
-/// Ids as swarmkit makes them: 128 random bits in base 36, 25 characters.
+/// Generates object IDs in swarmkit's format: 128 random bits in base 36, 25 characters.
 public final class Ids {
     private static final SecureRandom RANDOM = new SecureRandom();
     private static final int LENGTH = 25;
@@ -14,11 +14,12 @@ public final class Ids {
 
     private Ids() {}
 
+    /// Returns a new random ID.
     public static String generate() {
         return format(new BigInteger(BITS, RANDOM));
     }
 
-    /// Returns the id that belongs to a key: the first 128 bits of the key's SHA-256.
+    /// Derives a stable ID from a public key: the first 128 bits of the key's SHA-256.
     public static String of(PublicKey key) {
         byte[] digest = Hashes.sha256().digest(key.getEncoded());
         return format(new BigInteger(1, digest, 0, BITS / Byte.SIZE));

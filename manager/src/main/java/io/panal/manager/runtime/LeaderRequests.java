@@ -18,7 +18,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/// Sends this manager's requests to the leader, which may be itself, and repeats them when the leader changes.
+/// Sends this manager's requests to the leader, which may be this manager, and retries when the leader changes.
 final class LeaderRequests {
     private static final System.Logger LOG = System.getLogger(LeaderRequests.class.getName());
     private final ManagerRole manager;
@@ -26,7 +26,9 @@ final class LeaderRequests {
     private final ManagerLinks links;
     private final ChangeSignal leadership;
 
-    /// @param leadership signals each time the leader may have changed
+    /// Creates the request sender of one manager.
+    ///
+    /// @param leadership the signal that fires whenever the leader may have changed
     LeaderRequests(ManagerRole manager, ManagerRuntime runtime, ManagerLinks links, ChangeSignal leadership) {
         this.manager = manager;
         this.runtime = runtime;
@@ -36,23 +38,25 @@ final class LeaderRequests {
 
     /// Waits until this manager's view contains all changes that the leader acknowledged before the call.
     ///
-    /// @return false if no leader answers: this manager's state may then be old
+    /// @return false if no leader responds, so that this manager's state may be stale
     boolean catchUp(Deadline deadline) throws InterruptedException {
         return execute(LeaderRequest.forCatchUp(virtualDeadline(deadline)), deadline) instanceof Response.Done;
     }
 
-    /// Has the leader carry out a command, and waits until this node's view contains the result.
+    /// Has the leader execute a command, and waits until this node's view contains the result.
     Response submit(Command command, Deadline deadline) throws InterruptedException {
         Optional<Response> refusal = MixedReleases.checkSupported(command, manager.view());
         Command sent = MixedReleases.toBackwardCompatible(command, manager.view());
         return refusal.isPresent() ? refusal.get() : execute(LeaderRequest.forCommand(sent, virtualDeadline(deadline)), deadline);
     }
 
-    /// Computes the deadline once, from the time left; the clock may be changed later.
+    /// Converts a deadline to an instant on a private timeline that starts at the epoch. Only the remaining time
+    /// is used, because the wall clock may be changed later.
     private static Instant virtualDeadline(Deadline deadline) {
         return Instant.EPOCH.plus(deadline.remaining());
     }
 
+    /// Runs the state machine of a request, including retries, until there is a final response.
     private Response execute(LeaderRequest request, Deadline deadline) throws InterruptedException {
         Instant end = virtualDeadline(deadline);
         long seen = leadership.count();
@@ -81,6 +85,8 @@ final class LeaderRequests {
         }
     }
 
+    /// Sends a command to the leader once, and returns the outcome as an event. Without a command, requests the
+    /// version of the leader's state.
     private LeaderRequest.Event attempt(Optional<Command> command, Deadline deadline) throws InterruptedException {
         Optional<Halt> halt = manager.halt();
         if (halt.isPresent()) {
@@ -122,9 +128,9 @@ final class LeaderRequests {
                 : new LeaderRequest.Confirmed(ByteBuffer.wrap(response).getLong());
     }
 
-    /// Has the leader relay a node's stream to this manager.
+    /// Requests that the leader relay a node's stream to this manager.
     ///
-    /// @return the reason if it refuses; empty if it relays the stream
+    /// @return the reason for a rejection; empty if the stream is being relayed
     Optional<String> relay(StreamRelays.RelayRequest order, Deadline deadline) throws IOException, InterruptedException {
         byte[] request = encodeRequest(ManagerCalls.RELAY_REQUEST, Codec.BINARY.write(order));
         Optional<byte[]> response = forward(request, deadline);
@@ -133,7 +139,11 @@ final class LeaderRequests {
         return reason.isEmpty() ? Optional.empty() : Optional.of(reason);
     }
 
-    /// Waits for a leader, but never repeats a question that one may have received.
+    /// Sends a health request to the leader, waiting for an election if necessary. Never retries a request that a
+    /// leader may have received.
+    ///
+    /// @param locally the handler to use if this manager leads
+    /// @return the response; empty on timeout, or if this manager has halted
     Optional<byte[]> queryHealth(byte[] payload, UnaryOperator<byte[]> locally, Deadline deadline)
             throws IOException, InterruptedException {
         byte[] request = encodeRequest(ManagerCalls.HEALTH_REQUEST, payload);
@@ -149,8 +159,10 @@ final class LeaderRequests {
         return Optional.empty();
     }
 
-    /// @return empty if no other leader is known, or if the manager asked does not lead: it has not processed
-    ///   the request
+    /// Forwards a serialized request to the remote leader.
+    ///
+    /// @return the response; empty if no other leader is known or the target does not lead, so that the request
+    ///     was not processed
     private Optional<byte[]> forward(byte[] request, Deadline deadline) throws IOException, InterruptedException {
         Optional<String> leader = manager.leaderAddress();
         return leader.isEmpty() ? Optional.empty() : links.forward(leader.get(), request, deadline.remaining());

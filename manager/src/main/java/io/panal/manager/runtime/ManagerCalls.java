@@ -16,10 +16,10 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// Answers the requests of other nodes to this manager.
+/// Handles the requests of other nodes to this manager.
 ///
-/// A forwarded request is one byte for its kind and then its content: a command, a question for the version of the
-/// leader's state or for the swarm's health, or a request for a stream from a node.
+/// A forwarded request has one byte for the kind, followed by the content: a command, a query for the version of
+/// the leader's state, a health request, or a request to relay a node's stream.
 final class ManagerCalls implements ManagerServices {
     static final byte COMMAND_REQUEST = 1;
     static final byte VERSION_REQUEST = 2;
@@ -31,15 +31,17 @@ final class ManagerCalls implements ManagerServices {
     private final Supplier<Optional<String>> leaderAddress;
     private final LeaderOperations lead;
 
-    /// What this manager does as the log's leader.
+    /// The operations that forwarded requests need from this manager as the Raft leader.
     interface LeaderOperations {
-        /// Confirms with the other managers that this one leads now.
+        /// Confirms with the other managers that this manager is still the leader; false otherwise or on
+        /// timeout.
         boolean verifyLeadership(Duration timeout) throws InterruptedException;
 
-        /// Tells the other managers at once what is committed: the one that asked waits until its state has it.
+        /// Sends the commit index to the other managers immediately, because the requesting manager waits
+        /// until the change is applied there.
         void announceCommits();
 
-        /// See [ManagerRole#queryLeaderHealth].
+        /// Returns the serialized response to a health request from [ManagerRole#queryLeaderHealth].
         default byte[] respondToHealthRequest(byte[] question) {
             return new byte[1];
         }
@@ -95,7 +97,8 @@ final class ManagerCalls implements ManagerServices {
                 });
     }
 
-    /// @return empty if this manager is no longer the leader: its state may be old
+    /// Returns the serialized version of the state, after confirming the leadership; empty if this manager no
+    /// longer leads, so that the state may be stale.
     private Optional<byte[]> confirmedVersion(Duration left) {
         try {
             if (!lead.verifyLeadership(left)) {
@@ -110,7 +113,9 @@ final class ManagerCalls implements ManagerServices {
         }
     }
 
-    /// @return one byte, so that the answer is never empty, and then the reason for a refusal
+    /// Starts relaying a node's stream to the requesting manager.
+    ///
+    /// @return one byte, so that the response is never empty, followed by the reason in case of a rejection
     private byte[] relay(StreamRelays.RelayRequest order) {
         Optional<NodeSession> from = runtime.sessionOf(order.node());
         Optional<NodeSession> to = runtime.sessionOf(order.asker());

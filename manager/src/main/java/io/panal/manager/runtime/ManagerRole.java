@@ -47,7 +47,8 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
 
-/// The manager role of this node: its copy of the state, its membership in the log, and the port for other nodes.
+/// Runs this node as a manager: the copy of the cluster state, the membership in the Raft log, and the port for
+/// other nodes.
 public final class ManagerRole implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ManagerRole.class.getName());
 
@@ -66,39 +67,51 @@ public final class ManagerRole implements AutoCloseable {
     private final CertificateIssuer issuer;
     private final ChangeSignal leadership = new ChangeSignal();
     private final List<Runnable> leaderListeners = new CopyOnWriteArrayList<>();
-    /// Why this manager has closed its log and changes nothing; its owner restarts it later.
+    /// The reason why this manager has closed the log and makes no changes; empty normally. The role's owner
+    /// restarts a halted manager later.
     private volatile Optional<Halt> halt = Optional.empty();
     private volatile boolean isDismissed;
     private volatile UnaryOperator<byte[]> healthResponder = _ -> new byte[1];
 
-    /// Empty until the log's member is created; events that come earlier are handled afterwards.
+    /// This manager's Raft member; empty until created. Events that arrive earlier are queued and handled
+    /// afterwards.
     private final AtomicReference<Optional<Consensus>> member = new AtomicReference<>(Optional.empty());
 
     private final List<Runnable> earlyEvents = new ArrayList<>();
 
-    /// How this manager's membership in the log begins.
+    /// Selects how a manager gets the Raft log: by creating, reopening or joining a log.
     public sealed interface StartMode {
-        /// @param generation the generation of the new log
+        /// Creates a new Raft log with this manager as the only member.
+        ///
+        /// @param generation the generation of the new log; 1 for a new swarm
         record Bootstrap(long generation) implements StartMode {
             public Bootstrap() {
                 this(1);
             }
         }
 
+        /// Reopens the Raft log that is stored on this node.
         record Restart() implements StartMode {}
 
+        /// Joins the existing Raft log of other managers.
         record Join(JoiningInformation introduction) implements StartMode {}
     }
 
-    /// Callbacks for the ways in which this role can end by itself.
+    /// The callbacks for the ways in which the manager role can end without being closed.
     ///
-    /// @param halted the disk is full: the manager answers, but changes nothing; must not block
-    /// @param removed the other managers have removed this one
-    /// @param leftOut receives the generation in which the swarm was recreated without this manager; must not
-    ///   block
-    /// @param broken receives the reason why this manager cannot continue; the process then ends
+    /// @param halted the callback for a full disk, after which the manager responds but changes nothing; must not
+    ///     block
+    /// @param removed the callback for a removal by the other managers
+    /// @param leftOut the callback that receives the generation in which the swarm was recreated without this
+    ///     manager; must not block
+    /// @param broken the callback that receives the reason why this manager cannot continue; the process then
+    ///     exits
     public record ExitCallbacks(Runnable halted, Runnable removed, LongConsumer leftOut, Consumer<String> broken) {}
 
+    /// Starts the manager: opens the Raft log and the port for other nodes. If an existing log cannot be reopened,
+    /// the manager starts halted.
+    ///
+    /// @throws IOException if a new log cannot be created or joined
     public ManagerRole(
             ConsensusSettings settings, Identity identity, StartMode startMode, ManagerLinks links, ExitCallbacks callbacks)
             throws IOException {
@@ -161,7 +174,8 @@ public final class ManagerRole implements AutoCloseable {
         }
     }
 
-    /// Zero means "not set", as in Docker; the API's numbers are unsigned.
+    /// Converts the swarm's Raft settings to the log's retention rules. Zero means "not set", as in Docker; the
+    /// API's numbers are unsigned.
     private static Retention retention(Cluster.Raft desired) {
         return new Retention(
                 orDefault(desired.snapshotInterval(), Retention.DEFAULT.snapshotEntries()),
@@ -173,20 +187,22 @@ public final class ManagerRole implements AutoCloseable {
         return desired == 0 ? otherwise : desired < 0 ? Long.MAX_VALUE : desired;
     }
 
-    /// This manager's present copy of the state.
+    /// Returns this manager's current copy of the cluster state, which may lag behind the leader.
     public View view() {
         return state.view();
     }
 
-    /// This manager's state if it leads and has committed a change a moment ago.
+    /// Returns the cluster state if this manager leads and has just committed a change; otherwise empty.
     public Optional<View> viewOfBusyLeader() {
         return runtime.hasJustCommitted() ? Optional.of(state.view()) : Optional.empty();
     }
 
+    /// Returns the holder of the replicated state, for watching and awaiting changes.
     public ClusterState state() {
         return state;
     }
 
+    /// Returns the current leader's node ID; empty if no leader is known, or if this manager has halted.
     public Optional<Id<Node>> leader() {
         if (halt.isPresent()) {
             return Optional.empty();
@@ -194,16 +210,17 @@ public final class ManagerRole implements AutoCloseable {
         return runtime.isLeading() ? Optional.of(self) : consensus().leader().map(Id::new);
     }
 
+    /// Returns the failure that keeps this manager from using the Raft log; empty in normal operation.
     public Optional<Halt> halt() {
         return halt;
     }
 
-    /// Why this manager has halted; empty if it has not.
+    /// Returns the message that explains why this manager has halted; empty in normal operation.
     public Optional<String> haltReason() {
         return halt.map(Halt::reason);
     }
 
-    /// What the log's member does at this moment.
+    /// Returns the current status of this manager's Raft member, such as listed, removed or failed.
     public NodeFacts.Member memberStatus() {
         Optional<Halt> stopped = halt;
         if (stopped.isPresent()) {
@@ -222,14 +239,15 @@ public final class ManagerRole implements AutoCloseable {
         return consensus().isListed() ? NodeFacts.Member.LISTED : NodeFacts.Member.UNLISTED;
     }
 
-    /// The address of another manager that leads; empty while this one is about to lead.
+    /// Returns the leader's address if another manager leads; empty without a leader, and while this manager leads
+    /// or is about to.
     public Optional<String> leaderAddress() {
         return member.get()
                 .filter(made -> made.leader().filter(self.value()::equals).isEmpty())
                 .flatMap(Consensus::leaderAddress);
     }
 
-    /// Registers a callback for when the leader may have changed; it must not block.
+    /// Registers a callback that runs whenever the leader may have changed. The callback must not block.
     public void onLeaderChange(Runnable callback) {
         leaderListeners.add(callback);
     }
@@ -239,23 +257,25 @@ public final class ManagerRole implements AutoCloseable {
         leaderListeners.forEach(Runnable::run);
     }
 
-    /// Returns the CPU time that the manager's actor took for each event.
+    /// Returns the histogram of the CPU time that the manager's actor took for each event.
     public Histogram turnCpuTimes() {
         return runtime.turnCpuTimes();
     }
 
-    /// How long it took to commit changes while this manager led.
+    /// Returns the histogram of the time that commits took while this manager led.
     public Histogram commitLatencies() {
         return runtime.commitLatencies();
     }
 
-    /// The open session of a node with this manager; nodes have sessions only with the leader.
+    /// Returns a node's open session with this manager. Nodes have sessions only with the leader.
     public Optional<NodeSession> sessionOf(Id<Node> node) {
         return runtime.sessionOf(node);
     }
 
-    /// Tells the other managers this manager's address, in the background. When all managers start together, votes
-    /// go first: a connection costs more than a vote.
+    /// Sends this manager's address to the other managers, in the background.
+    ///
+    /// Waits briefly for an election first: when all managers start together, votes have priority, and a
+    /// connection costs more than a vote.
     public void announceAddress() {
         Thread _ = Thread.ofVirtual().name("announce-soon").start(() -> {
             try {
@@ -267,18 +287,22 @@ public final class ManagerRole implements AutoCloseable {
         });
     }
 
+    /// Returns this manager's member of the Raft log.
+    ///
+    /// @throws IllegalStateException if the log is not open yet
     public Consensus consensus() {
         return member.get().orElseThrow(() -> new IllegalStateException("this manager has not opened its log yet"));
     }
 
     /// Waits until this manager's view contains all changes that the leader acknowledged before the call.
     ///
-    /// @return false if no leader answers: this manager's state may then be old
+    /// @return false if no leader responds, so that this manager's state may be stale
     public boolean catchUp(Duration timeout) throws InterruptedException {
         return requests.catchUp(Deadline.after(timeout));
     }
 
-    /// Has the leader carry out a command, and waits until this node's view contains the result.
+    /// Has the leader execute a command, and waits until this node's view contains the result. For a demotion,
+    /// also waits until the node has lost the Raft vote.
     public Response submit(Command command, Duration timeout) throws InterruptedException {
         Optional<Response> refusal =
                 UserCertificates.validateService(command, state.view()).or(() -> ProviderCredentials.validateSettings(command, state.view()));
@@ -293,8 +317,11 @@ public final class ManagerRole implements AutoCloseable {
         return response;
     }
 
-    /// Whoever has demoted a node may switch it off next. If it still had a vote, the other one of two managers
-    /// would be left without a majority. A removed member gets no more entries, so its node tells it.
+    /// Waits until a demoted node no longer has a Raft vote, and returns false on timeout.
+    ///
+    /// An operator may switch a node off right after the demotion. With two managers, the remaining manager would
+    /// then lose the quorum. A removed member receives no more entries, so this manager's own demotion is
+    /// signalled through [#dismiss].
     private boolean awaitDemotion(Id<Node> node, Deadline end) throws InterruptedException {
         while (!state.await(
                 view -> !ManagerRuntime.isLeaving(node, view) || (node.equals(self) && isDismissed), DEMOTION_POLL_INTERVAL)) {
@@ -305,51 +332,55 @@ public final class ManagerRole implements AutoCloseable {
         return true;
     }
 
-    /// Sets who answers [#queryLeaderHealth] while this manager leads.
+    /// Sets the handler of [#queryLeaderHealth] requests, which is used while this manager leads.
     public void setHealthResponder(UnaryOperator<byte[]> health) {
         healthResponder = health;
     }
 
-    /// Asks the leader about the swarm's health, past its actor.
+    /// Sends a serialized health request to the leader, bypassing the leader's actor.
     ///
-    /// @return empty if no leader was found in time
+    /// @return the response; empty if no leader was found in time
     public Optional<byte[]> queryLeaderHealth(byte[] request, Duration timeout) throws IOException, InterruptedException {
         return requests.queryHealth(request, healthResponder, Deadline.after(timeout));
     }
 
-    /// Only the leader has measured anything.
+    /// Returns a service's autoscaling status; empty if the service is missing or does not scale. Only the leader
+    /// has load measurements.
     public Optional<ScaleStatus> scaling(Id<Service> id) {
         return view().services().find(id).flatMap(service -> ScaleStatus.of(service, runtime.loadOf(id), observe()));
     }
 
+    /// Returns the cluster state together with the leader's in-memory observations, as the input of health
+    /// reports.
     public Observation observe() {
         return runtime.observe();
     }
 
-    /// The term in which this manager leads; 0 if it does not.
+    /// Returns the Raft term in which this manager leads; 0 if this manager is not the leader.
     public long term() {
         return member.get().filter(consensus -> !consensus.isClosed()).isPresent() ? runtime.term() : 0;
     }
 
-    /// Closes a member whose vote no longer counts.
+    /// Closes this role after the manager has lost the Raft vote, and completes a pending wait for that demotion.
     public void dismiss() {
         isDismissed = true;
         close();
     }
 
-    /// Has the leader relay a node's stream to this manager.
+    /// Requests that the leader relay a node's stream to this manager.
     ///
-    /// @return the reason if it refuses; empty if it relays the stream
+    /// @return the reason for a rejection; empty if the stream is being relayed
     Optional<String> relay(StreamRelays.RelayRequest order, Duration timeout) throws IOException, InterruptedException {
         return requests.relay(order, Deadline.after(timeout));
     }
 
-    /// Checks that this manager leads and that its view contains all changes acknowledged before the call.
+    /// Returns whether this manager leads, and has applied all changes acknowledged before the call (a Raft read
+    /// barrier).
     boolean confirmLeadership(Duration timeout) throws InterruptedException {
         return runtime.isLeading() && consensus().readBarrier(timeout);
     }
 
-    /// Transfers the leadership to another manager, if this one leads and there is another.
+    /// Hands the leadership to another manager. Does nothing unless this manager leads and has a peer.
     public void transferLeadership() {
         if (runtime.isLeading() && consensus().members().size() > 1) {
             try {
@@ -361,12 +392,13 @@ public final class ManagerRole implements AutoCloseable {
         }
     }
 
-    /// Waits until this node leads.
+    /// Waits until this manager is the leader, and returns false on timeout.
     public boolean awaitLeadership(Duration timeout) throws InterruptedException {
         return await(runtime::isLeading, timeout);
     }
 
-    /// Writes a whole state into a new log. Close this role afterwards: its leader knows only the empty state.
+    /// Writes a complete saved cluster state into a new log. Close this role afterwards, because the running
+    /// leader was initialized with the empty state.
     public void writeRestoredState(View saved, Duration timeout) throws IOException, InterruptedException {
         if (!awaitLeadership(timeout)) {
             throw new IOException("this manager did not become the leader of a new log; see the daemon's log");
@@ -399,6 +431,7 @@ public final class ManagerRole implements AutoCloseable {
         runtime.close();
     }
 
+    /// Gives the [CertificateIssuer] access to the cluster state and to the leader's commands.
     private final class IssuersLog implements CertificateIssuer.Log {
         private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
@@ -418,6 +451,7 @@ public final class ManagerRole implements AutoCloseable {
         }
     }
 
+    /// Implements the leader's operations for [ManagerCalls] with this manager's Raft member.
     private final class LocalLeaderOperations implements ManagerCalls.LeaderOperations {
         @Override
         public byte[] respondToHealthRequest(byte[] question) {
@@ -435,6 +469,7 @@ public final class ManagerRole implements AutoCloseable {
         }
     }
 
+    /// Gives the [ManagerRuntime] access to this manager's Raft log.
     private final class LocalLog implements ManagerRuntime.Log {
         @Override
         public void submit(long term, byte[] entry, Consumer<Submission> outcome) {
@@ -452,6 +487,7 @@ public final class ManagerRole implements AutoCloseable {
         }
     }
 
+    /// Passes the Raft log's leadership, membership and failure events to this role's components.
     private final class RaftListener implements ConsensusListener {
         private final ExitCallbacks endings;
 
@@ -478,11 +514,12 @@ public final class ManagerRole implements AutoCloseable {
             });
         }
 
-        /// Reported in addition to gained and lost, which alone decide whether this manager leads.
+        /// Points forwarded requests at the new leader, and notifies the listeners. Only `leadershipGained`
+        /// and `leadershipLost` decide whether this manager leads.
         @Override
         public void onLeaderChanged(Optional<String> nodeId) {
             LOG.log(INFO, () -> "new leader node=" + nodeId.orElse("none"));
-            // Requests that wait for a former leader's answer end now.
+            // Requests that wait for the previous leader's response end now.
             runWhenLogOpen(() -> {
                 consensus().leaderAddress().ifPresent(links::onLeaderChanged);
                 notifyLeaderListeners();

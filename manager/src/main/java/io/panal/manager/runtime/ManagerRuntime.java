@@ -68,50 +68,58 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/// Carries out what the manager's actor decides, and passes it requests and messages.
+/// Runs the manager's actor: feeds the actor with commands and node messages, and executes the actor's effects.
 ///
-/// Every manager has one; it is active while this node leads.
+/// Every manager has a runtime, which is active only while the node leads.
 public final class ManagerRuntime implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ManagerRuntime.class.getName());
-    /// The names of the leader's two workers in [StallMonitor].
+    /// The name of the leader's actor as a worker in [StallMonitor].
     public static final String ACTOR_WORKER = "manager";
 
+    /// The name under which the leader's pending Raft commit appears in [StallMonitor].
     public static final String COMMIT_WORKER = "log";
 
+    /// The duration after which a pending commit is reported as a problem.
     private static final Duration COMMIT_LIMIT = Duration.ofSeconds(5);
     private static final int KEY_SEED_BYTES = 32;
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Duration VOTE_TIMEOUT = Duration.ofSeconds(2);
 
-    /// From a proposal on: so short that a leader hardly ever loses its majority within it.
+    /// The time after a proposal during which the commit counts as recent. So short that a leader hardly ever
+    /// loses the quorum within that time.
     private static final Duration RECENT_COMMIT_WINDOW = Duration.ofMillis(100);
 
     // All of these count memory, as Codec.measure does.
 
-    /// For the messages of all nodes together, from their decoding until an actor's mailbox has room for them.
+    /// Limits the memory of all nodes' messages together, from decoding until an actor's mailbox accepts the
+    /// message.
     private static final int DECODED_BYTES_MAX = Codec.MEMORY_BYTES_MAX * 3 / 2;
 
-    /// The description of a host with thousands of routes lists all of them.
+    /// Limits the memory of a session's first message. The description of a host may list thousands of routes.
     private static final int HELLO_BYTES_MAX = 1 << 20;
 
-    /// The record stays in the state as long as the container exists.
+    /// Limits the memory of a request to attach a container to a swarm network, because the record stays in the
+    /// state as long as the container exists.
     private static final int ATTACHMENT_BYTES_MAX = 16 << 10;
 
-    /// Enough for ten thousand volumes.
+    /// Limits the memory of a node's volume report; enough for ten thousand volumes.
     private static final int VOLUMES_BYTES_MAX = 12 << 20;
 
-    /// An image has some dozens of layers, and a node asks about some hundreds of images at a time.
+    /// Limits the memory of a node's image sharing message. An image has some dozens of layers, and a node queries
+    /// some hundreds of images at a time.
     private static final int IMAGES_BYTES_MAX = 1 << 20;
 
-    /// A node with fenced tasks decodes so much without waiting for other nodes: enough to ask for its leases.
+    /// The message size up to which a node with fenced tasks is exempt from [#DECODED_BYTES_MAX], and so never
+    /// waits for other nodes; enough for a lease request.
     private static final int LEASES_BYTES_MAX = 256 << 10;
-    /// Enough for all routes of a swarm.
+    /// Limits the memory of a node's load report; enough for all routes of a swarm.
     private static final int LOAD_BYTES_MAX = 1 << 20;
 
-    /// Limits one node's open requests, so that it cannot fill the leader's queue.
+    /// Limits one node's open requests, so that a single node cannot fill the leader's queue.
     private static final int REQUESTS_PER_NODE = 200;
 
-    /// The limit for one request, which stays in memory while it waits; the node repeats the rest.
+    /// Limits the network attachments that one request removes, because a queued request stays in memory. The node
+    /// requests the rest again.
     private static final int DETACHMENTS_MAX = 200;
 
     private static final int ID_CHARACTERS_MAX = 64;
@@ -121,8 +129,8 @@ public final class ManagerRuntime implements AutoCloseable {
 
     static final String OVERLOADED = "the leader has more waiting than it can handle: try again later";
 
-    /// A node's message waits so long for room in a mailbox. Then its session ends, and the next one begins with
-    /// the node's full state.
+    /// The longest time that a node's message waits for space in a mailbox. The session then ends, and the next
+    /// session begins with the node's full state.
     public static final Duration MAILBOX_TIMEOUT = Duration.ofMinutes(1);
 
     private final Id<Node> self;
@@ -145,7 +153,8 @@ public final class ManagerRuntime implements AutoCloseable {
     private final Map<Id<Node>, NodeSession> newestSessions = new ConcurrentHashMap<>();
     private final ExecutorService blockingWork = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("leader-", 0).factory());
-    /// Fair, so that a sender of much cannot keep the others out.
+    /// The bytes left for decoded node messages. The semaphore is fair, so that a heavy sender cannot starve other
+    /// nodes.
     private final Semaphore decodeBudget = new Semaphore(DECODED_BYTES_MAX, true);
 
     private final NodeLog nodeLog = new NodeLog(LOG);
@@ -155,34 +164,42 @@ public final class ManagerRuntime implements AutoCloseable {
     private volatile BatchTime lastBatchTime = new BatchTime(Instant.EPOCH, Duration.ZERO);
     private volatile Optional<StallMonitor.TrackedOperation> pendingCommit = Optional.empty();
     private volatile long leadingTerm;
+    /// The services that the leader has set aside after an exception, with the reason.
     private volatile Map<Id<Service>, String> quarantined = Map.of();
     private volatile Map<Id<Service>, LoadHistory> loads = Map.of();
     private volatile Map<RouteTraffic.Key, RouteHistory> traffic = Map.of();
     private volatile Deadline recentCommitExpiry = Deadline.after(Duration.ZERO);
 
-    /// A node's session and the orders last sent on it; only the actor's thread sends orders.
+    /// A node's session, with the orders (desired state) last sent on that session. Only the actor's thread sends
+    /// orders.
     private record SessionOrders(NodeSession node, LastOrders last) {}
 
-    /// The time of the last batch, and how far it was ahead of the clock.
+    /// The timestamp of the last proposed batch, and how far that timestamp was ahead of the wall clock.
     private record BatchTime(Instant time, Duration ahead) {
         Instant timeAt(Instant clock) {
             return new SteadyTime(time, ahead).at(clock);
         }
     }
 
-    /// How the leader changes the log and its members.
+    /// The leader's access to the Raft log and to the log's membership.
     interface Log {
-        /// @param outcome must not block
+        /// Proposes a serialized entry in a term, asynchronously.
+        ///
+        /// @param outcome the callback for the result; must not block
         void submit(long term, byte[] entry, Consumer<Submission> outcome);
 
-        /// Empty until the log is open.
+        /// Returns this manager's Raft member; empty until the log is open.
         Optional<Consensus> member();
 
-        /// Why nothing can be stored now, in a sentence for a user; empty if storing works.
+        /// Returns a message for the user that explains why the log cannot store entries now; empty if storing
+        /// works.
         Optional<String> storageProblem();
     }
 
-    /// @param lastSurroundings only the thread of the session's present message uses it, and the clock
+    /// The leader's state of a node's session after the hello message. Only the thread that handles the session's
+    /// current message uses `clock` and `lastSurroundings`.
+    ///
+    /// @param lastSurroundings the surroundings last sent to the node
     private record OpenSession(
             Id<Node> node, String session, ClockSkew clock, AtomicReference<Downward.Surroundings> lastSurroundings) {}
 
@@ -218,12 +235,12 @@ public final class ManagerRuntime implements AutoCloseable {
         return leadingTerm > 0;
     }
 
-    /// Whether this manager leads and has committed a change a moment ago.
+    /// Returns whether this manager leads and has committed a change that was proposed within the last 100 ms.
     boolean hasJustCommitted() {
         return isLeading() && !recentCommitExpiry.isOver();
     }
 
-    /// The term in which this manager leads; 0 if it does not.
+    /// Returns the Raft term in which this manager leads; 0 if this manager is not the leader.
     long term() {
         return leadingTerm;
     }
@@ -264,7 +281,7 @@ public final class ManagerRuntime implements AutoCloseable {
         return members.observe();
     }
 
-    /// Passes a node's request for a vote to the actor, and waits a moment for the result.
+    /// Passes a node's request to become a Raft voter to the actor, and waits a few seconds for the result.
     ChangeResult onVoteRequested(Member joiner, int newestKey) throws InterruptedException {
         Id<Node> node = new Id<>(joiner.nodeId());
         if (!isLeading()) {
@@ -285,12 +302,16 @@ public final class ManagerRuntime implements AutoCloseable {
                 : new ChangeResult.Failed(members.reasonNotAdded(joiner));
     }
 
-    /// @param ago how long ago the kernels of other nodes' hosts answered
+    /// Passes a report of [HostLiveness] to the actor.
+    ///
+    /// @param ago the time since the kernel of each other node's host last responded
     void onHostLiveness(Map<Id<Node>, Duration> ago) {
         loop.post(new ManagerEvent.KernelsAnswered(ago));
     }
 
-    /// @return `Unavailable` if there was no answer in time: the command may or may not have been carried out
+    /// Submits a command to the leader's actor, and waits for the response.
+    ///
+    /// @return `Unavailable` on timeout, in which case the command may or may not have been executed
     Response execute(Command command, Duration timeout) throws InterruptedException {
         Optional<String> full = log.storageProblem();
         if (full.isPresent()) {
@@ -320,21 +341,22 @@ public final class ManagerRuntime implements AutoCloseable {
         }
     }
 
-    /// Responds to all waiting requests in place of the stuck actor.
+    /// Fails all pending commands, in place of the stuck actor.
     void failWaitingRequests() {
         for (ArrayBlockingQueue<Response> response : pendingResponses.values()) {
             boolean _ = response.offer(Responses.STUCK);
         }
     }
 
+    /// Returns the manager that a command demotes to a worker; empty for any other command.
     static Optional<Id<Node>> demotedBy(Command command, View view) {
         return command instanceof Command.UpdateNode update && update.spec().role() == Node.Role.WORKER
                 ? view.nodes().find(update.id()).filter(Node::isManager).map(Node::id)
                 : Optional.empty();
     }
 
-    /// Handles a node's message; messages of one session come in order. Waits while the leader is behind, which
-    /// slows the node down.
+    /// Decodes and handles a node's message. The messages of one session arrive in order. Blocks while the leader
+    /// is behind, which applies backpressure to the node.
     void onNodeMessage(NodeSession from, byte[] message) {
         Id<Node> node = new Id<>(from.peer().nodeId());
         if (backpressure.isDegraded(from) && !loop.isCongested() && !watchdog.isStuck()) {
@@ -364,12 +386,16 @@ public final class ManagerRuntime implements AutoCloseable {
         }
     }
 
-    /// @return false if the event is dropped, and the session ends now or later
+    /// Adds an event from a node's session to the actor's mailbox.
+    ///
+    /// @return false if the event was dropped, so that the session ends now or later
     private boolean enqueue(NodeSession from, ManagerEvent event, int bytes) throws InterruptedException {
         return backpressure.enqueue(from, timeout -> loop.offer(event, bytes, timeout));
     }
 
-    /// @param bytes what the message takes in memory
+    /// Enforces the size limit of a node's decoded message, and dispatches the message by type.
+    ///
+    /// @param bytes the message's size in memory
     private void handle(NodeSession from, Id<Node> node, Upward content, int bytes) throws InterruptedException {
         if (content instanceof Upward.Hello hello) {
             if (bytes > HELLO_BYTES_MAX || openSessions.containsKey(from) || !isValidNodeAddress(hello.address())) {
@@ -455,6 +481,7 @@ public final class ManagerRuntime implements AutoCloseable {
         }
     }
 
+    /// Sends a node the peers to probe and the node's clock offset, if either has changed.
     private void sendSurroundingsIfChanged(NodeSession to, OpenSession session, Instant clock) {
         View view = state.view();
         Duration ahead = session.clock().measure(clock, Instant.now());
@@ -465,7 +492,8 @@ public final class ManagerRuntime implements AutoCloseable {
                 .ifPresent(next -> to.send(Codec.BINARY.write(next)));
     }
 
-    /// The state for [io.panal.core.health.Problems]. It needs nothing of the actor, which may be stuck.
+    /// Returns the input for [io.panal.core.health.Problems]: the state and the leader's observations. Does not
+    /// involve the actor, which may be stuck.
     Observation observe() {
         Instant now = Instant.now();
 
@@ -478,13 +506,13 @@ public final class ManagerRuntime implements AutoCloseable {
                 isLeading() ? traffic : Map.of());
     }
 
-    /// Returns the time that a turn would have now.
+    /// Returns the timestamp that a turn of the leader would get now, which may be ahead of the wall clock.
     Instant leaderTime() {
         return lastBatchTime.timeAt(Instant.now());
     }
 
-    /// Runs a node's request on its own thread. Closes the session if the node has too many requests open, so that
-    /// others are still served.
+    /// Runs a node's request on a new thread. Closes the session if the node has too many open requests, so that
+    /// other nodes are still served.
     private void runRequest(NodeSession from, Id<Node> node, Runnable work) {
         if (openRequests.merge(node, 1, Integer::sum) > REQUESTS_PER_NODE) {
             onRequestEnded(node);
@@ -504,7 +532,8 @@ public final class ManagerRuntime implements AutoCloseable {
         openRequests.computeIfPresent(node, (_, waiting) -> waiting == 1 ? null : waiting - 1);
     }
 
-    /// Checks that a node's address is an IP address, because all nodes receive it.
+    /// Returns whether a node's advertised address is empty, or an IP address other than the wildcard. The check
+    /// matters because all nodes receive the address.
     static boolean isValidNodeAddress(String text) {
         try {
             // The zone of an IPv6 address may have any number of digits.
@@ -556,7 +585,8 @@ public final class ManagerRuntime implements AutoCloseable {
         hello.report().ifPresent(report -> updateRaftAddress(node, report));
     }
 
-    /// The node's record cannot tell the log a manager's new address, because writing it may need that manager.
+    /// Passes a manager's reported address directly to the Raft log. The node's record cannot deliver a new
+    /// address, because committing that record may need the same manager.
     private void updateRaftAddress(Id<Node> node, Membership.Report report) {
         if (!report.managerAddress().isEmpty()
                 && !node.equals(self)
@@ -583,7 +613,8 @@ public final class ManagerRuntime implements AutoCloseable {
         }
     }
 
-    /// The request is repeated while the orders contain the attachments, so the answer is not needed.
+    /// Removes network attachments of a node's standalone containers from the state. No response is sent, because
+    /// the node repeats the request while the orders contain the attachments.
     private void detachContainers(Id<Node> node, List<Id<Guest>> guests) {
         try {
             Response response = execute(new Command.DropGuests(node, guests), TIMEOUT);
@@ -607,6 +638,7 @@ public final class ManagerRuntime implements AutoCloseable {
         };
     }
 
+    /// Executes the command of a node that is leaving or shutting down, and on success allows the node to proceed.
     private void executeAndRelease(NodeSession from, Command command) {
         try {
             Response response = execute(command, TIMEOUT);
@@ -615,7 +647,8 @@ public final class ManagerRuntime implements AutoCloseable {
                 // The node repeats its announcement to the next leader.
                 return;
             }
-            // A manager's removal may need its vote. If the leader changes meanwhile, it asks the next one.
+            // Removing a manager may need that manager's vote. If the leader changes meanwhile, the node retries
+            // with the next leader.
             if (command instanceof Command.FarewellNode(Id<Node> gone)
                     && !(state.await(view -> !isLeaving(gone, view), TIMEOUT) && ensureMarkedDown(command, gone))) {
                 return;
@@ -626,7 +659,8 @@ public final class ManagerRuntime implements AutoCloseable {
         }
     }
 
-    /// A greeting or report in the same turn makes the node ready again.
+    /// Returns whether a leaving node is marked as down, and repeats the farewell command if necessary. A hello or
+    /// a report in the same turn makes the node ready again.
     private boolean ensureMarkedDown(Command farewell, Id<Node> node) throws InterruptedException {
         return state.view().nodes().find(node).stream().allMatch(Node::isDown)
                 || execute(farewell, TIMEOUT) instanceof Response.Done;
@@ -653,7 +687,7 @@ public final class ManagerRuntime implements AutoCloseable {
         }
     }
 
-    /// A node's newest session with this manager; an older one may be on a connection that has broken.
+    /// Returns a node's newest session with this manager. An older session may be on a broken connection.
     Optional<NodeSession> sessionOf(Id<Node> node) {
         return Optional.ofNullable(newestSessions.get(node));
     }

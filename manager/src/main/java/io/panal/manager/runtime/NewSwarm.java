@@ -20,9 +20,13 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
 
-/// A new swarm with its keys, and the credentials of its first manager.
+/// The initial cluster object of a new swarm with CA and join tokens, and the TLS credentials of the first
+/// manager.
 public record NewSwarm(Cluster cluster, Credentials credentials) {
-    /// @param generatedCa the swarm's authority, unless the request gives one or names an external one
+    /// Creates the cluster object and the first manager's credentials for `docker swarm init`.
+    ///
+    /// @param generatedCa the generated CA, used unless the request supplies a CA or names an external CA
+    /// @throws HttpRefusal if the CA settings are invalid, or if the external CA does not sign
     public static NewSwarm of(InitSettings settings, Cluster.Addressing addressing, NodeName first, CertificateAuthority generatedCa)
             throws IOException {
         Cluster.ClusterSpec spec = settings.applyTo(Cluster.ClusterSpec.DEFAULT);

@@ -20,7 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// Observes the log's members for the leader's actor, and changes them on its orders.
+/// Reports the Raft members to the leader's actor, and executes the membership changes that the actor orders.
 final class RaftMembership {
     private static final System.Logger LOG = System.getLogger(RaftMembership.class.getName());
     private static final Duration ROLL_CALL_TIMEOUT = Duration.ofSeconds(4);
@@ -28,18 +28,21 @@ final class RaftMembership {
     private final Supplier<Optional<Consensus>> log;
     private final Consumer<ManagerEvent> actor;
 
-    /// Why a node was last not added.
+    /// The reason for the last failure to add each node as a member, by node ID.
     private final Map<String, String> failures = new ConcurrentHashMap<>();
 
     private Voters reportedVoters = Voters.UNKNOWN;
 
-    /// @param log empty until it is open
+    /// Creates the executor of membership changes.
+    ///
+    /// @param log the source of this manager's Raft member, which is empty until the log is open
     RaftMembership(Supplier<Optional<Consensus>> log, Consumer<ManagerEvent> actor) {
         this.log = log;
         this.actor = actor;
     }
 
-    /// Tells the actor if the members or their answers have changed. Does not block.
+    /// Returns the current voters, and notifies the actor if the members or the reachability of any member has
+    /// changed. Does not block.
     synchronized Voters observe() {
         Voters seen = log.get().map(Consensus::voters).orElse(Voters.UNKNOWN);
         if (!seen.equals(reportedVoters)) {
@@ -49,7 +52,8 @@ final class RaftMembership {
         return seen;
     }
 
-    /// Whether the node has a vote, and most of the others do not answer at this moment. Blocks.
+    /// Returns whether the node is a voter, and no majority of the other voters currently responds. Blocks while
+    /// probing the other voters.
     boolean isNeededForQuorum(Id<Node> node) throws InterruptedException {
         Voters voters = observe();
         List<Id<Node>> others = voters.nodesExcept(node);
@@ -67,7 +71,8 @@ final class RaftMembership {
                 joiner.nodeId(), "the leader is still sending the log, or changing another manager");
     }
 
-    /// Blocks, and always answers the actor, which begins nothing else before.
+    /// Executes a membership change, a probe or a leadership transfer, and blocks until done. Always sends a
+    /// result to the actor, which starts no other change before.
     void perform(ManagerEffect.OfMembers order) {
         ManagerEvent response = new ManagerEvent.ChangeEnded(false);
         try {

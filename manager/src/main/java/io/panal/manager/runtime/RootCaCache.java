@@ -6,11 +6,12 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
 
-/// Caches the root certificate that every node trusts, because unauthenticated callers may ask for it.
+/// Caches the parsed root CA that every node trusts, because unauthenticated callers can request the certificate.
 final class RootCaCache {
     private final ClusterState state;
     private volatile Optional<ParsedCa> cached = Optional.empty();
 
+    /// The parsed certificate and signing keys of the CA in the cluster state.
     private record ParsedCa(
             Cluster.RootCa source,
             X509Certificate certificate,
@@ -21,19 +22,21 @@ final class RootCaCache {
         this.state = state;
     }
 
-    /// @return empty before the state has a root
+    /// Returns the swarm's root CA certificate; empty until the cluster state has a CA.
     Optional<X509Certificate> certificate() {
         return current().map(ParsedCa::certificate);
     }
 
-    /// @return the same object while the swarm's authority stays the same; empty if the state lacks the root's key
+    /// Returns the root CA with the signing key; empty if the state lacks that key. The object stays the same
+    /// while the swarm's CA is unchanged.
     Optional<CertificateAuthority> currentCa() {
         return current().flatMap(ParsedCa::root);
     }
 
-    /// The key that signs generations for an external root.
+    /// Returns the key that signs the Raft log's generations in place of an external root CA.
     ///
-    /// @param trusted this node's roots: a state that lags behind them may contain a key that was replaced
+    /// @param trusted this node's trusted roots; a state that lags behind these roots may contain a replaced key,
+    ///     which is not returned
     Optional<CertificateAuthority> generationSigner(List<X509Certificate> trusted) {
         return current().filter(known -> trusted.contains(known.certificate())).flatMap(ParsedCa::standIn);
     }

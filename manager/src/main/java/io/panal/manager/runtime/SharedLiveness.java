@@ -18,12 +18,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
-/// Shares one [LivenessLedger] between the manager's actor, the sessions' threads and the [TurnWatchdog].
+/// Synchronizes the [LivenessLedger] of heartbeats and leases between the manager's actor, the sessions' threads
+/// and the [TurnWatchdog].
 final class SharedLiveness implements Liveness {
     private final LivenessLedger ledger = new LivenessLedger(Stopwatch.start()::elapsed);
     private final ClusterState state;
     private final Function<String, Optional<NodeSession>> sessions;
-    /// These nodes count as heard, because the leader does not read their heartbeats at the moment.
+    /// The nodes whose sessions are blocked by backpressure. These nodes count as alive, because the leader is not
+    /// reading the heartbeats.
     private final Set<Id<Node>> blocked = new HashSet<>();
 
     SharedLiveness(ClusterState state, Function<String, Optional<NodeSession>> sessions) {
@@ -48,13 +50,14 @@ final class SharedLiveness implements Liveness {
         ledger.onRequest(event, state.view());
     }
 
-    /// See [LivenessLedger#renewOverdue].
+    /// Returns interim grants for the lease requests that the leader's turn is late for. See
+    /// [LivenessLedger#renewOverdue].
     synchronized List<Grant> renewOverdue() {
         ledger.prune(state.view(), session -> sessions.apply(session).isPresent());
         return ledger.renewOverdue(state.view());
     }
 
-    /// Sends a grant without blocking. The lock keeps the grants in the order in which the ledger has seen them.
+    /// Sends a lease grant to a node without blocking. The lock keeps the grants in the ledger's order.
     synchronized void send(Grant grant) {
         sessions.apply(grant.session())
                 .ifPresent(to -> to.send(Codec.BINARY.write(new Downward.OfLeases(ledger.prepareToSend(grant)))));

@@ -18,14 +18,16 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// Runs the leader's actor for sharing images, and connects it to the nodes' sessions.
+/// Runs the leader's actor that coordinates image sharing, and connects that actor to the nodes' sessions.
 final class SharingRuntime implements AutoCloseable {
     private final ClusterState state;
     private final Function<String, Optional<NodeSession>> sessions;
     private final ActorLoop<SharingEvent, SharingEffect> loop;
     private final Runnable unwatch;
 
-    /// @param sessions finds an open session by its name
+    /// Starts the image sharing actor.
+    ///
+    /// @param sessions the lookup of an open session by ID
     SharingRuntime(ClusterState state, Function<String, Optional<NodeSession>> sessions, Consumer<String> onFatalError) {
         this.state = state;
         this.sessions = sessions;
@@ -39,7 +41,7 @@ final class SharingRuntime implements AutoCloseable {
         });
     }
 
-    /// Ends the session of a node whose message causes an exception.
+    /// Wraps the sharing actor, and closes the session of a node whose message causes an exception.
     private final class GuardedSharing implements Actor<SharingEvent, SharingEffect> {
         private final ImageDistribution sharing = new ImageDistribution();
 
@@ -66,8 +68,10 @@ final class SharingRuntime implements AutoCloseable {
         return view.cluster().flatMap(cluster -> cluster.spec().registryNode());
     }
 
-    /// @param bytes what the message takes in memory
-    /// @return false if the actor is so far behind that the message was not passed on
+    /// Adds a node's image sharing message to the actor's mailbox.
+    ///
+    /// @param bytes the message's size in memory
+    /// @return false if the actor is so far behind that the message was dropped
     boolean offerMessage(Id<Node> node, String session, NodeImageMessage message, int bytes) throws InterruptedException {
         return loop.offer(new SharingEvent.MessageReceived(node, session, message, state.view()), bytes, ManagerRuntime.MAILBOX_TIMEOUT);
     }

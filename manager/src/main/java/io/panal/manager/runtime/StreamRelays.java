@@ -18,30 +18,35 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/// Streams to nodes for managers that do not lead: the leader has the nodes' sessions and relays the streams.
+/// Opens streams from a follower manager to nodes. Only the leader has sessions with the nodes, so the leader
+/// relays the streams.
 public final class StreamRelays {
-    /// Kind of the streams that the leader opens to the asking manager; the first message is the request's number.
+    /// The kind of the stream that the leader opens to the requesting manager. The first message is the request's
+    /// ID.
     public static final String KIND = "relay";
 
     private static final System.Logger LOG = System.getLogger(StreamRelays.class.getName());
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    /// The asking manager takes what the leader sends without a budget. A node's longest message, a list of
-    /// snapshots, has a third of this.
+    /// Limits a relayed message, because the requesting manager accepts the leader's messages without a memory
+    /// budget. A node's longest message, a list of snapshots, has a third of this size.
     static final int MESSAGE_BYTES_MAX = 1 << 20;
 
     private final Map<String, PendingRelay> waiting = new ConcurrentHashMap<>();
 
-    /// A request to the leader for a relayed stream.
+    /// A request to the leader to relay a stream from a node.
     ///
-    /// @param number identifies the stream to the asking manager
-    /// @param asker the manager that asks
-    /// @param request base 64
+    /// @param number the ID by which the requesting manager recognizes the stream
+    /// @param asker the requesting manager
+    /// @param request the stream's opening message, in Base64
     record RelayRequest(String number, Id<Node> asker, Id<Node> node, String kind, String request) {}
 
+    /// Hands a relayed stream to the thread that requested the stream, and signals when that thread is done.
     private record PendingRelay(BlockingQueue<ByteStream> arrived, CountDownLatch done) {}
 
     /// Opens a stream to a node through the leader.
+    ///
+    /// @throws IOException if the leader rejects the request, or if the stream does not arrive within ten seconds
     public ByteStream open(ManagerRole manager, Id<Node> self, Id<Node> node, String kind, byte[] request)
             throws IOException, InterruptedException {
         String number = Ids.generate();
@@ -69,7 +74,8 @@ public final class StreamRelays {
         }
     }
 
-    /// Handles a stream that the leader opened on request; returns when the stream has been read to its end.
+    /// Hands a stream that the leader has opened to the waiting requester, and blocks until the requester closes
+    /// the stream.
     public void onStreamOpened(byte[] number, ByteStream stream) throws InterruptedException {
         PendingRelay awaited = waiting.get(new String(number, StandardCharsets.UTF_8));
         if (awaited == null) {
@@ -80,7 +86,7 @@ public final class StreamRelays {
         awaited.done().await();
     }
 
-    /// Relays a node's messages on a new thread.
+    /// Starts a thread on the leader that relays a stream between a node and the requesting manager.
     static void relay(NodeSession from, NodeSession to, RelayRequest order) {
         Thread _ = Thread.ofVirtual().name("relay").start(() -> {
             byte[] request = Base64.getDecoder().decode(order.request());
@@ -94,7 +100,9 @@ public final class StreamRelays {
         });
     }
 
-    /// @throws IOException if a stream breaks; the asking manager receives the reason too
+    /// Opens a stream to a node, and copies messages in both directions until the end.
+    ///
+    /// @throws IOException if a stream breaks; the requesting manager receives the reason too
     private static void relay(NodeSession from, String kind, byte[] request, ByteStream sink)
             throws IOException, InterruptedException {
         try (ByteStream source = from.open(kind, request)) {
@@ -127,7 +135,7 @@ public final class StreamRelays {
         }
     }
 
-    /// A stream that releases its opener's thread when it is closed.
+    /// Wraps a relayed stream, and unblocks the thread that delivered the stream on close or abort.
     private record RelayedStream(ByteStream stream, CountDownLatch done) implements ByteStream {
         @Override
         public Optional<byte[]> receive() throws IOException, InterruptedException {

@@ -26,13 +26,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// Creates the swarm's root certificates, tokens and keys with the host's random numbers.
+/// Generates and parses the swarm's root CA certificates, join tokens and keys, using the host's secure random
+/// numbers.
 public final class SwarmKeys implements KeyMaker {
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private final Supplier<Optional<Identity>> identity;
 
-    /// @param identity what this manager shows to an external CA
+    /// Creates a key generator for a manager.
+    ///
+    /// @param identity the client certificate that this manager presents to an external CA
     public SwarmKeys(Supplier<Optional<Identity>> identity) {
         this.identity = identity;
     }
@@ -82,7 +85,8 @@ public final class SwarmKeys implements KeyMaker {
         }
     }
 
-    /// The trial certificate names no swarm, and its key is discarded.
+    /// Verifies that the external CA signs, by requesting a trial certificate. That certificate names no swarm,
+    /// and the key is discarded.
     @Override
     public void testExternalCas(Cluster.RootCa ca, List<ExternalCa> externals) {
         try {
@@ -95,7 +99,8 @@ public final class SwarmKeys implements KeyMaker {
         }
     }
 
-    /// Creates the key that signs generations for an external root. No node accepts its certificates.
+    /// Creates, as PEM, the key that signs the Raft log's generations when the root CA is external. No node
+    /// accepts certificates signed by this key.
     public static String generationKey() {
         CertificateAuthority key = CertificateAuthority.create(Instant.now());
         return key.certificateText() + key.keyText();
@@ -106,28 +111,29 @@ public final class SwarmKeys implements KeyMaker {
         return EncryptionKey.generate().unlockKey();
     }
 
-    /// Creates the join tokens for workers and managers; both contain the root's digest.
+    /// Creates new join tokens for workers and managers. Both tokens contain the root certificate's digest.
     public static Cluster.JoinTokens tokens(X509Certificate root) {
         return new Cluster.JoinTokens(
                 JoinToken.create(root, RANDOM).toString(),
                 JoinToken.create(root, RANDOM).toString());
     }
 
-    /// Returns the root that every node trusts; empty if the swarm lacks its key.
+    /// Returns the root CA that every node trusts; empty if the swarm lacks the CA's key.
     static Optional<CertificateAuthority> root(Cluster.RootCa ca) {
         return Optional.of(ca.caKey())
                 .filter(key -> !key.isEmpty())
                 .map(key -> parseCa(ca.caCertificate(), key));
     }
 
-    /// Reads the result of [#generationKey]; empty if the swarm has the root's key.
+    /// Parses the stored result of [#generationKey]; empty if the swarm has the root CA's key.
     static Optional<CertificateAuthority> generationSigner(Cluster.RootCa ca) {
         return Optional.of(ca.generationKey())
                 .filter(text -> !text.isEmpty())
                 .map(text -> parseCa(text, text));
     }
 
-    /// Returns the servers that sign certificates now; empty if the swarm signs them itself.
+    /// Returns a client for the external CA servers that currently sign certificates; empty if the swarm's own CA
+    /// signs.
     public static Optional<ExternalCaSigner> externalCa(
             Cluster.RootCa ca, List<ExternalCa> externals, Optional<Identity> caller) {
         List<String> urls = ExternalCa.urls(externals, ca.signingRoot());
@@ -140,9 +146,10 @@ public final class SwarmKeys implements KeyMaker {
                 certificates(ca.signingRoot()).getFirst(), certificates(crossSigned), urls, caller));
     }
 
-    /// Returns the root that signs certificates now. During a rotation the trusted root has signed it.
+    /// Returns the CA that currently signs certificates. During a rotation this is the next root, cross-signed by
+    /// the trusted root.
     ///
-    /// The swarm must have its key.
+    /// The swarm must have that CA's key.
     public static CertificateAuthority signer(Cluster.RootCa ca) {
         return ca
                 .rotation()
@@ -150,9 +157,9 @@ public final class SwarmKeys implements KeyMaker {
                 .orElseGet(() -> root(ca).orElseThrow());
     }
 
-    /// Issues a manager's certificate with the key in a swarm's state, or asks its external CA.
+    /// Creates a manager's key and certificate, signed with the CA key in the swarm's state or by the external CA.
     ///
-    /// @param caller what this node shows to an external CA
+    /// @param caller the client certificate that this node presents to an external CA
     public static Credentials managerCredentials(Cluster cluster, String node, Optional<Identity> caller)
             throws IOException {
         var name = new NodeName(node, NodeRole.MANAGER, cluster.id().value());
@@ -171,7 +178,9 @@ public final class SwarmKeys implements KeyMaker {
                 roots);
     }
 
-    /// Reads certificates of the swarm's state.
+    /// Parses PEM certificates from the swarm's state.
+    ///
+    /// @throws IllegalStateException if the text is invalid
     public static List<X509Certificate> certificates(String text) {
         try {
             return Pem.certificates(text);

@@ -16,7 +16,8 @@ import io.panal.kernel.system.LastingThreads;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
-/// Renews the leases that the leader's turn is late for, and transfers the leadership if the turn is stuck.
+/// Watches the leader's turn (one pass of the reconciliation loop). Renews task leases while the turn is late, and
+/// transfers the leadership if the turn is stuck.
 final class TurnWatchdog implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(TurnWatchdog.class.getName());
     private static final int LOGGED_FRAMES_MAX = 60;
@@ -31,7 +32,7 @@ final class TurnWatchdog implements AutoCloseable {
     private volatile boolean isClosed;
     private volatile boolean isStuck;
     private volatile boolean isResigning;
-    /// The term whose interim renewals wait for their commit; 0 if none do.
+    /// The Raft term in which interim lease renewals await a commit; 0 if no renewal is pending.
     private volatile long confirmingTerm;
 
     TurnWatchdog(ManagerRuntime runtime, ActorLoop<?, ?> loop, ManagerRuntime.Log log, SharedLiveness liveness) {
@@ -49,7 +50,7 @@ final class TurnWatchdog implements AutoCloseable {
         return isStuck;
     }
 
-    /// Returns whether the turn is stuck, and this manager has begun to give up its leadership.
+    /// Returns whether the leader's turn is stuck, and this manager has begun to give up the leadership.
     boolean isResigning() {
         return isResigning;
     }

@@ -1,7 +1,8 @@
-/// This node as a manager: its copy of the state, its place in the log, and its port for other nodes. Start at
-/// [ManagerRole].
+/// Runs this node as a manager: the copy of the cluster state, the membership in the Raft log, and the port for
+/// other nodes. Start at [ManagerRole].
 ///
-/// **Invariant:** carries out what core's manager decides; changes the state only through the log.
+/// **Invariant:** this package executes the decisions of the manager in `core`, and changes the state only through
+/// the log.
 @NullMarked
 package io.panal.manager.runtime;
 

@@ -32,7 +32,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Tests which certificate a leader issues to a node that already has one.
+/// Tests which certificate the leader issues to a node that renews a certificate or rejoins with an expired
+/// certificate.
 class AdmissionsTest {
     private static final NodeName DEMOTED = new NodeName("demoted", NodeRole.MANAGER, "cluster");
 
@@ -83,7 +84,8 @@ class AdmissionsTest {
         return ((Verdict.Admitted) verdict).name();
     }
 
-    /// A worker's certificate silences its log; if it were one of two managers, the other could do nothing more.
+    /// Verifies that a demoted node keeps a manager certificate while the node is still leaving the Raft group. A
+    /// worker certificate cuts the node off from Raft, so the other of two managers would lose quorum.
     @Test
     void aDemotedNodeGetsAWorkerCertificateOnlyAfterLeavingRaft() {
         assertThat(name(admissions.renew(DEMOTED)).role()).isEqualTo(NodeRole.WORKER);

@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// The real cfssl on the loopback device.
+/// Runs a real cfssl server on the loopback interface, as an external CA for tests.
 final class Cfssl implements AutoCloseable {
     static final String PROFILES = """
             {"signing": {
@@ -29,7 +29,9 @@ final class Cfssl implements AutoCloseable {
     private final int port;
     private final Process process;
 
-    /// @param clients PEM of the roots whose certificates it demands; empty to demand none
+    /// Starts the cfssl server on a free port, and waits until the server listens.
+    ///
+    /// @param clients the PEM root certificates for mutual TLS; empty to require no client certificate
     Cfssl(Path parent, CertificateAuthority root, String profiles, String clients) throws IOException, InterruptedException {
         this.root = root;
         try (var free = new ServerSocket(0)) {

@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/// Tests that [ChangeSignal] wakes waiting threads and loses no signal.
 @Timeout(60)
 class ChangeSignalTest {
     private static final Duration LONG = Duration.ofSeconds(40);

@@ -13,7 +13,8 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// The leader, which may skip decoding its own batches, has the same state as a follower.
+/// Tests that the leader has the same cluster state as a follower, although the leader may skip decoding
+/// self-proposed batches.
 class ClusterStateTest {
     private static final Instant NOW = Instant.parse("2026-01-02T03:04:05.000000006Z");
 

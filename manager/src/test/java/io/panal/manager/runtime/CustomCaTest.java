@@ -17,13 +17,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Real managers of a swarm that begins with a root from OpenSSL.
+/// Tests real managers of a swarm that is initialized with a root CA created by OpenSSL.
 @RequiresRoot
 class CustomCaTest {
     @TempDir
     Path directory;
 
-    /// The root's key id is not the hash that Panal would compute, as with newer releases of Go.
+    /// Verifies that joining nodes get certificates signed by the user's root CA. The root's key identifier
+    /// differs from the hash that Panal would compute, as with newer releases of Go.
     @ParameterizedTest
     @ValueSource(strings = {"genrsa -traditional 2048", "ecparam -genkey -name secp384r1"})
     void nodesJoinWithCertificatesOfTheGivenRoot(String key) throws Exception {

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A real manager whose certificates the real cfssl signs.
+/// Tests a real manager whose certificates are signed by an external CA, a real cfssl server.
 @RequiresRoot
 class ExternalCaTest {
     @TempDir
@@ -70,7 +70,9 @@ class ExternalCaTest {
         return first.manager().view().cluster().orElseThrow();
     }
 
-    /// @return the refusal; empty if the swarm has changed
+    /// Updates the swarm's `CAConfig` through the cluster API.
+    ///
+    /// @return the rejection as a string; empty if the update succeeded
     private String updateCaConfig(Map<String, Object> settings) throws InterruptedException {
         var request = new ApiRequest(
                 "POST",

@@ -6,6 +6,7 @@ import io.panal.consensus.identity.SigningRequest;
 import java.security.KeyPair;
 import org.junit.jupiter.api.Test;
 
+/// Tests the generation of random IDs and of IDs derived from a public key.
 class IdsTest {
     @Test
     void theSameKeyGivesTheSameId() {

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests managers with only IPv6 addresses.
+/// Tests that nodes can join managers that have only IPv6 addresses.
 @RequiresRoot
 class Ipv6Test {
     @TempDir

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Tests a manager's answers to other nodes, and how it reads their role from the state.
+/// Tests a manager's responses to other nodes, and the lookup of a caller's role in the cluster state.
 class ManagerCallsTest {
     private static final byte[] VERSION_REQUEST = {ManagerCalls.VERSION_REQUEST};
 

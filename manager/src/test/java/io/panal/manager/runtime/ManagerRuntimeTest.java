@@ -54,7 +54,7 @@ class ManagerRuntimeTest {
     private final ManagerRuntime runtime = new ManagerRuntime(new Id<>("self"), state, log, _ -> {});
     private final RecordingSession session = new RecordingSession();
 
-    /// Commits nothing by itself.
+    /// A fake Raft log that commits a proposal only when the test completes the proposal's callback.
     private static final class SilentLog implements ManagerRuntime.Log {
         private final BlockingQueue<Consumer<Submission>> interimProposals = new LinkedBlockingQueue<>();
         private volatile Runnable onMemberLookup = () -> {};
@@ -81,7 +81,7 @@ class ManagerRuntimeTest {
     private static final class RecordingSession implements NodeSession {
         private final List<LeaseGrant> grants = Collections.synchronizedList(new ArrayList<>());
         private final List<String> closed = Collections.synchronizedList(new ArrayList<>());
-        /// The leader's actor stands still when it ends this session while a test holds this.
+        /// A lock that a test holds to block the leader's actor when the actor closes this session.
         private final ReentrantLock closing = new ReentrantLock();
 
         @Override
@@ -133,7 +133,8 @@ class ManagerRuntimeTest {
         runtime.onNodeMessage(session, Codec.BINARY.write(message));
     }
 
-    /// `swarm init` sends its command as soon as the manager leads, and only once.
+    /// Verifies that `isLeading` stays false until the actor has been notified of the election. `swarm init` sends
+    /// a command as soon as the manager leads, and does not retry.
     @Test
     void aManagerReportsLeadershipOnlyAfterItsActorWasNotified() {
         runtime.onLeadershipLost();
@@ -162,7 +163,7 @@ class ManagerRuntimeTest {
         });
         session.closing.lock();
         try {
-            // The next term does not know the session, and answers each heartbeat by ending it.
+            // The session is unknown in the next term, so the leader closes the session on each heartbeat.
             runtime.onLeadershipGained(2, Duration.ZERO);
             flood.start();
             while (flood.isAlive() && flood.getState() != Thread.State.TIMED_WAITING) {
@@ -214,7 +215,8 @@ class ManagerRuntimeTest {
         }
     }
 
-    /// As objects, a message of 8 MB with such values would not fit into a small leader.
+    /// Verifies that a message with very many tiny values is rejected. Decoded into objects, 8 MB of such values
+    /// would not fit into the heap of a small leader.
     @Test
     void aMessageOfVeryManyTinyValuesIsNotRead() {
         sendToLeader(new Upward.Drops(Collections.nCopies(400_000, new Id<>("a"))));
@@ -222,7 +224,8 @@ class ManagerRuntimeTest {
         assertThat(session.closed).singleElement().asString().contains("cannot be read");
     }
 
-    /// Each message is short, and takes more than half of what all nodes' decoded messages may take.
+    /// Verifies that messages wait undecoded while the leader is busy. Each message is short, but when decoded
+    /// takes more than half of the memory budget for the messages of all nodes.
     @Test
     @Timeout(120)
     void messagesOfAllNodesWaitUndecodedWhileTheLeaderIsBehind() throws InterruptedException {
@@ -261,7 +264,8 @@ class ManagerRuntimeTest {
         assertThat(session.closed).singleElement().asString().contains("cannot be read");
     }
 
-    /// The leader copies them for each event and each task.
+    /// Verifies that the names that a node reports are truncated and stripped of control characters, and that an
+    /// overlong address is rejected. The leader copies these strings for each event and each task.
     @Test
     void aNodesNamesAndAddressAreLimitedAndSanitized() {
         String name = "\u001b" + "a".repeat(10_000);
@@ -282,7 +286,8 @@ class ManagerRuntimeTest {
         assertThat(ManagerRuntime.isValidNodeAddress("fe80::1%" + "0".repeat(10_000))).isFalse();
     }
 
-    /// The leader's first batch is never committed, so its queue would keep each request.
+    /// Verifies that a worker cannot fill the leader's request queue with hello messages that claim a manager
+    /// address. The leader's first batch is never committed in this test, so the queue would keep each request.
     @Test
     void aWorkersHellosWithAManagerAddressDoNotFillTheLeadersQueue() throws Exception {
         byte[] hello = Codec.BINARY.write(new Upward.Hello(
@@ -304,7 +309,8 @@ class ManagerRuntimeTest {
         assertThat(session.closed).singleElement().asString().contains("cannot be read");
     }
 
-    /// Such a request is short, but takes 300 KB while it waits.
+    /// Verifies that the leader does not queue a request with thousands of short names. Such a request is short on
+    /// the wire, but takes 300 KB while queued.
     @Test
     void requestsWithThousandsOfShortNamesAreNotQueued() {
         for (int i = 0; i <= 200; i++) {

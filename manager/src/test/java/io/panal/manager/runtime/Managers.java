@@ -33,7 +33,8 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 
-/// Managers of one swarm in this process, each with its own log and port on the loopback device, without agents.
+/// Runs the managers of a test swarm in this process, without agents. Each manager has a separate Raft log and
+/// loopback port.
 final class Managers implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -46,13 +47,14 @@ final class Managers implements AutoCloseable {
     /// The IDs and addresses of one manager.
     record Details(String clusterId, String nodeId, InetSocketAddress listenAddress, String advertiseAddress) {}
 
-    /// One manager with its files and its role.
+    /// A manager of the test swarm, with the manager's identity, files and running [ManagerRole].
     final class Member {
         final Details details;
         final Identity identity;
         final EncryptionKey diskKey = EncryptionKey.generate();
         final ManagerLinks links;
-        /// Generations that were created without it.
+        /// The swarm generations, created by forcing a new cluster, that were reported as excluding this
+        /// manager.
         final List<Long> excludedGenerations = new CopyOnWriteArrayList<>();
 
         private ManagerRole manager;
@@ -106,7 +108,9 @@ final class Managers implements AutoCloseable {
         this(directory, "127.0.0.1");
     }
 
-    /// @param host a loopback address
+    /// Creates a test swarm that has no managers yet.
+    ///
+    /// @param host the loopback address on which the managers listen
     Managers(Path directory, String host) {
         this.directory = directory;
         this.host = host;
@@ -124,7 +128,7 @@ final class Managers implements AutoCloseable {
                 new Node.Engine("0", Map.of(), List.of()), TlsInfos.NONE, List.of());
     }
 
-    /// Creates the first manager; it leads when this returns.
+    /// Creates the swarm's first manager, and waits until the manager is the leader.
     Member initialize() throws Exception {
         return initialize(InitSettings.NONE);
     }
@@ -181,7 +185,7 @@ final class Managers implements AutoCloseable {
         return role == NodeRole.MANAGER ? tokens.manager() : tokens.worker();
     }
 
-    /// Creates a node with a certificate that does nothing.
+    /// Obtains a certificate for a new node from the specified manager, without starting the node.
     Identity enroll(Member member, NodeRole role) throws InterruptedException {
         var joined = CertificateRequests.join(
                 member.address(),

@@ -30,7 +30,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests the managers' port against an attacker who knows its code but is not, or is no longer, in the swarm.
+/// Tests the managers' port against an attacker who has the source code but is not, or is no longer, a swarm
+/// member.
 @Timeout(180)
 @RequiresRoot
 class ManagersPortTest {
@@ -72,7 +73,7 @@ class ManagersPortTest {
         return new Id<>(node.name().nodeId());
     }
 
-    /// The token was used once, and the node was removed before it became a manager.
+    /// Returns the identity of a node that used the manager token once, and was removed before becoming a manager.
     private Identity enrollAndRemoveManager() throws Exception {
         Identity previous = managers.enroll(first, NodeRole.MANAGER);
         demote(previous);
@@ -204,7 +205,7 @@ class ManagersPortTest {
                 calls.new OpenCall("panal.Link", "Enroll").sendWithoutClosing(new byte[1]);
             }
 
-            // gRPC sends what waits only when a request ends.
+            // gRPC flushes buffered messages only when a request ends.
             var _ = calls.call("Enroll", new byte[0]);
             Managers.await("the end of the call", () -> oldest.response().isPresent());
             assertThat(oldest.response().orElseThrow().reason()).contains("too many calls");
@@ -284,7 +285,8 @@ class ManagersPortTest {
                 .isFalse();
     }
 
-    /// Its user may switch it off next.
+    /// Verifies that a demotion completes only after the node has left the Raft group, even if the node was the
+    /// leader. The user may shut the node down right afterwards.
     @Test
     void aDemotionReturnsOnlyAfterTheNodeLostItsVoteEvenIfItWasLeader() throws Exception {
         Managers.Member second = managers.join(first);

@@ -23,13 +23,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// Calls a manager's port like an attacker's own client.
+/// Sends raw gRPC calls to a manager's port, as an attacker's custom client would.
 final class RawCalls implements AutoCloseable {
     private final ManagedChannel channel;
 
-    /// The response to a call.
+    /// The status and body of the response to a gRPC call.
     ///
-    /// @param content empty if it was refused
+    /// @param content the response body; empty if the call was rejected
     record CallResponse(Status.Code code, String reason, byte[] content) {}
 
     private static final class BytesMarshaller implements MethodDescriptor.Marshaller<byte[]> {
@@ -48,7 +48,9 @@ final class RawCalls implements AutoCloseable {
         }
     }
 
-    /// @param identity the certificate to send; empty sends none
+    /// Creates a TLS channel to the manager, without verifying the manager's certificate.
+    ///
+    /// @param identity the client certificate; empty to send no certificate
     RawCalls(String address, Optional<Identity> identity) throws IOException {
         SslContextBuilder context = GrpcSslContexts.forClient().trustManager(PinnedTrust.trustAnyServer());
         identity.ifPresent(clientIdentity -> context.keyManager(clientIdentity.keyManager()));
@@ -62,7 +64,7 @@ final class RawCalls implements AutoCloseable {
                 .build();
     }
 
-    /// A call that is open, but not complete.
+    /// A gRPC call that has been started but is not yet complete.
     final class OpenCall {
         private final CompletableFuture<CallResponse> response = new CompletableFuture<>();
         private final ClientCall<byte[], byte[]> call;
@@ -98,7 +100,7 @@ final class RawCalls implements AutoCloseable {
             call.request(2);
         }
 
-        /// Sends a request without ending it, so that the server waits for more.
+        /// Sends a request without half-closing the call, so that the server waits for more data.
         void sendWithoutClosing(byte[] request) {
             call.sendMessage(request);
         }
@@ -122,7 +124,7 @@ final class RawCalls implements AutoCloseable {
         return new OpenCall("panal.Link", name, CallOptions.DEFAULT.withCompression("gzip")).send(request);
     }
 
-    /// Writes a request in the protocol's format.
+    /// Serializes a request in the wire format of the link protocol.
     interface RequestWriter {
         void writeTo(DataOutputStream out) throws IOException;
     }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests that reads return everything acknowledged before them, or fail.
+/// Tests that reads on a manager are linearizable: a read returns all previously acknowledged writes, or fails.
 @RequiresRoot
 class ReadTest {
     @TempDir

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
+/// Tests the message size limit of streams that are relayed from a node to a manager.
 class StreamRelaysTest {
     private record InMemoryStream(Queue<byte[]> messages) implements ByteStream {
         @Override

@@ -17,10 +17,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
-/// Measures the processor time that requests to join with a wrong token cost a manager.
+/// Measures the CPU time that a manager spends on join requests with an invalid token.
 ///
-/// Arguments are the seconds to measure and the numbers of requests to try in each second: `...
-/// io.panal.manager.runtime.UnauthenticatedCallsBench 30 100`. Another process makes the requests, each over a new
+/// The arguments are the seconds to measure and the requests per second: `...
+/// io.panal.manager.runtime.UnauthenticatedCallsBench 30 100`. Another process sends the requests, each over a new
 /// connection.
 final class UnauthenticatedCallsBench {
     private static final Duration WARM_UP = Duration.ofSeconds(40);
@@ -65,7 +65,7 @@ final class UnauthenticatedCallsBench {
         }
     }
 
-    /// This process's share of one core.
+    /// Measures this process's CPU usage for the specified number of seconds, as a fraction of a core.
     private static double measureCpuShare(int seconds) {
         var process = (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
         long begun = System.nanoTime();

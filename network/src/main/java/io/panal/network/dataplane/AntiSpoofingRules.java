@@ -27,17 +27,22 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The tables `bridge panal`, which let a task send only under its own addresses. They are at the bridge's end
-/// of its veth pairs, so they see what raw sockets send, and no task can change them.
+/// Generates the nf_tables tables `bridge panal`, which let a task send only from the task's own MAC and IP
+/// addresses.
+///
+/// The rules apply at the bridge end of the veth pairs, so the rules also cover raw sockets, and no task can
+/// change the rules.
 final class AntiSpoofingRules {
     static final TableCheck.Table TABLE = new TableCheck.Table(Nftables.Family.BRIDGE, "panal");
 
-    /// In the ingress network these replace a task's source MAC, so that nodes know the frames of tasks.
+    /// The MAC that replaces a task's source MAC in the ingress network, so that nodes can recognize frames from
+    /// tasks.
     private static final byte[] TASK_SOURCE_MAC = {2, 0x43, 0, 0, 0, 1};
 
+    /// The replacement source MAC for a task that is in the ingress network only to serve the HTTP proxy's routes.
     private static final byte[] ROUTED_TASK_SOURCE_MAC = {2, 0x43, 0, 0, 0, 2};
 
-    /// Before br_netfilter translates addresses.
+    /// The hook priority of the filter chains, early enough to run before br_netfilter translates addresses.
     private static final int PRIORITY = -200;
 
     private static final int ETHER_TYPE_IPV4 = 0x0800;
@@ -50,7 +55,8 @@ final class AntiSpoofingRules {
 
     private AntiSpoofingRules() {}
 
-    /// The rules of an overlay other than the ingress network.
+    /// Adds the anti-spoofing rules for an overlay other than the ingress network. Tasks with `NET_ADMIN` are
+    /// exempt.
     static void addOverlay(Nftables table) {
         addChains(table, accept(), true);
         table.interfaceSet("admins");
@@ -60,7 +66,8 @@ final class AntiSpoofingRules {
         table.rule("forwarded", all(Expression.incomingByAny(TaskPlan.PORT_PREFIX), group(goTo("sent"))));
     }
 
-    /// All stacks share the ingress network, so `NET_ADMIN` gives no right there.
+    /// Adds the anti-spoofing rules for the ingress network, and blocks task-to-task traffic there. All stacks
+    /// share this network, so tasks with `NET_ADMIN` are not exempt.
     static void addIngress(Nftables table) {
         table.interfaceSet("routed").chain("stamped");
         table.rule("stamped", rewriteSourceMac(TASK_SOURCE_MAC));
@@ -81,7 +88,8 @@ final class AntiSpoofingRules {
         table.chain("local", "filter", Nftables.Hook.INPUT, PRIORITY).rule("local", drop());
     }
 
-    /// The rules of the gateway bridge, which shares its namespace with other bridges, and learns addresses.
+    /// Adds the anti-spoofing rules for the gateway bridge, which, unlike an overlay, shares a namespace with
+    /// other bridges and learns MAC addresses.
     static void addGateway(Nftables table) {
         table.interfaceSet("tasks").chain("to_node");
         table.rule("to_node", load(Meta.PACKET_TYPE, FIRST), Expression.notEqual(FIRST, new byte[1]), drop());
@@ -96,10 +104,11 @@ final class AntiSpoofingRules {
         table.rule("local", all(toGroup, comesFrom("tasks"), group(drop())));
     }
 
-    /// Begins the chain `sent`; the caller decides about the frames that reach its end.
+    /// Adds the chain `sent`, which validates the source addresses of a task's frames. The caller appends the
+    /// verdict for the remaining frames.
     ///
     /// @param passed the verdict for IP packets with the task's own addresses
-    /// @param hasDiscovery whether tasks answer IPv6 neighbour discovery
+    /// @param hasDiscovery whether tasks respond to IPv6 neighbour discovery
     private static void addChains(Nftables table, Expression passed, boolean hasDiscovery) {
         table.set("own4", Nftables.Type.INTERFACE, Nftables.Type.MAC, Nftables.Type.ADDRESS4);
         table.set("own6", Nftables.Type.INTERFACE, Nftables.Type.MAC, Nftables.Type.ADDRESS6);
@@ -125,7 +134,8 @@ final class AntiSpoofingRules {
         table.rule("sent", all(isEtherType(ETHER_TYPE_ARP), isSendersAddress(Base.NETWORK, 14, 4), namesOwnMac, group(accept())));
     }
 
-    /// The frame's port, its source MAC and an address in it belong together.
+    /// Matches frames whose incoming bridge port, source MAC and IP address at the given offset belong to the same
+    /// task.
     private static Expression[] isSendersAddress(Base base, int offset, int bytes) {
         return group(
                 load(Meta.INCOMING, FIRST),
@@ -146,6 +156,7 @@ final class AntiSpoofingRules {
                 equal(FIRST, new byte[] {(byte) type}));
     }
 
+    /// Matches frames whose incoming interface is in the named set.
     private static Expression[] comesFrom(String set) {
         return group(load(Meta.INCOMING, FIRST), isInSet(set, FIRST));
     }
@@ -154,19 +165,24 @@ final class AntiSpoofingRules {
         return group(load(mac, FIRST), Expression.store(Base.LINK, 6, 6, FIRST));
     }
 
-    /// The packet is from a task that is in the ingress network [only for routes][TaskEndpoint#isForRoutes].
+    /// Matches packets from a task that is in the ingress network
+    /// [only for the HTTP proxy's routes][TaskEndpoint#isForRoutes].
     static Expression[] isFromRoutedTask() {
         return group(load(Base.LINK, 6, 6, FIRST), equal(FIRST, ROUTED_TASK_SOURCE_MAC));
     }
 
-    /// A program may bind to the task's address in another overlay, which nobody else has in the swarm.
+    /// Returns the set elements that allow a task's source addresses on an overlay, or that exempt a task with
+    /// `NET_ADMIN`.
+    ///
+    /// The task's addresses in other overlays are included: a program may bind to such an address, which is unique
+    /// in the swarm.
     static List<Member> overlayMembers(TaskPlan plan, TaskEndpoint endpoint, boolean hasNetAdmin) {
         if (hasNetAdmin) {
             return List.of(Member.of("admins", Expression.interfaceName(plan.port(endpoint))));
         }
         InetAddress sender = endpoint.address().address();
         byte[] bytes = sender.getAddress();
-        // The kernel derives it from the MAC (RFC 4291, appendix A).
+        // The kernel derives the link-local address from the MAC (RFC 4291, appendix A).
         InetAddress linkLocal = InetAddress.ofLiteral(
                 "fe80::42:%02xff:fe%02x:%02x%02x".formatted(bytes[0], bytes[1], bytes[2], bytes[3]));
         Stream<InetAddress> addresses = plan.endpoints().stream()
@@ -178,6 +194,7 @@ final class AntiSpoofingRules {
                 .toList();
     }
 
+    /// Returns the set elements that allow a task's source addresses on the ingress network.
     static List<Member> ingressMembers(TaskPlan plan, TaskEndpoint endpoint) {
         String port = plan.port(endpoint);
         InetAddress sender = endpoint.address().address();
@@ -188,7 +205,10 @@ final class AntiSpoofingRules {
                         : member(port, sender, Ipv6Aliases.of(sender)));
     }
 
-    /// A container without an overlay is left out, because it may start again before there are orders.
+    /// Returns the set elements that restrict a task's source addresses on the gateway bridge.
+    ///
+    /// Returns none for a task with `NET_ADMIN`, or for a standalone container without an overlay, which may
+    /// restart before the leader's orders arrive.
     static List<Member> gatewayMembers(TaskPlan plan, boolean hasNetAdmin) {
         boolean isOfSwarm = !plan.task().isStandalone()
                 || plan.endpoints().stream().anyMatch(endpoint -> endpoint.local().isEmpty());
@@ -203,7 +223,9 @@ final class AntiSpoofingRules {
                 Member.of("tasks", Expression.interfaceName(port)));
     }
 
-    /// @param sender determines the MAC
+    /// Returns the set element that allows a source address on a bridge port.
+    ///
+    /// @param sender the address from which the source MAC is derived
     private static Member member(String port, InetAddress sender, InetAddress address) {
         String set = address instanceof Inet4Address ? "own4" : "own6";
         return Member.of(set, Expression.interfaceName(port), Links.macOf(sender), address.getAddress());

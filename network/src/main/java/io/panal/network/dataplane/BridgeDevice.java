@@ -14,10 +14,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// A bridge in the host's namespace. An existing bridge is adopted; an alias marks the bridges that Panal has
-/// created.
+/// Manages a Linux bridge in the host's network namespace. An existing bridge is adopted; an interface alias marks
+/// the bridges that Panal created.
 final class BridgeDevice {
-    /// The beginning of the aliases of all interfaces that Panal creates in the host's namespace.
+    /// The prefix of the alias of every interface that Panal creates in the host's namespace.
     static final String ALIAS_PREFIX = "panal ";
 
     private final Netlink host;
@@ -26,18 +26,20 @@ final class BridgeDevice {
     private final boolean isolated;
     private final List<KernelSettings.Setting> desiredSysctls;
 
-    /// How a bridge is identified.
+    /// Identifies a bridge in the kernel and in deviation reports.
     ///
-    /// @param where its owner, as in `Deviation.where`
-    /// @param device name of at most 15 bytes
-    /// @param mark the bridge's alias; a bridge without it belongs to another program
+    /// @param where the bridge's owner, as in `Deviation.where`
+    /// @param device the interface name, at most 15 bytes
+    /// @param mark the interface alias; a bridge without this alias belongs to another program
     record Name(String where, String device, String mark) {
         private String description() {
             return "interface " + device;
         }
     }
 
-    /// @param isolated whether the connected containers reach only the bridge itself, and not each other
+    /// Creates a handle for a bridge, without changing the kernel.
+    ///
+    /// @param isolated whether attached containers can reach only the bridge, and not each other
     BridgeDevice(Netlink host, KernelSettings settings, Name name, boolean isolated) {
         this.host = host;
         this.settings = settings;
@@ -51,7 +53,7 @@ final class BridgeDevice {
                 new KernelSettings.Setting(prefix + "/forwarding", "1"));
     }
 
-    /// The bridge's IPv4 address in the kernel.
+    /// Reads the bridge's IPv4 address from the kernel. Returns empty if the bridge or the address is missing.
     Optional<Cidr> readIpv4Address() throws IOException {
         Optional<Links.Link> there = find();
         if (there.isEmpty()) {
@@ -68,10 +70,10 @@ final class BridgeDevice {
         return Links.find(host, name.device());
     }
 
-    /// Creates or repairs the bridge.
+    /// Creates the bridge if missing, and repairs the addresses, routes, MTU and sysctls.
     ///
-    /// @param addresses the bridge's own addresses; the first determines its MAC
-    /// @param mtu in bytes; 0 for the kernel's default
+    /// @param addresses the bridge's own addresses; the first address determines the MAC
+    /// @param mtu the MTU in bytes; 0 for the kernel's default
     void reconcile(List<Cidr> addresses, int mtu, Deviations findings) throws IOException {
         if (findings.reportUnless(
                 find().isPresent(), name.where(), name.description(), HostDevice.MISSING, Deviations.PRESENT)) {
@@ -105,12 +107,12 @@ final class BridgeDevice {
         }
     }
 
-    /// Stops checking the bridge's settings, because it is no longer wanted.
+    /// Stops monitoring the sysctls of a bridge that is no longer desired.
     void stopWatchingSysctls() {
         settings.stopWatching(desiredSysctls);
     }
 
-    /// Creates or repairs a veth pair to this bridge.
+    /// Creates a veth pair if missing, and ensures that the host end is up and attached to this bridge.
     ///
     /// @param links the interfaces of the host, by name
     void reconcileVethPair(VethPair pair, Map<String, Links.Link> links, Deviations findings) throws IOException {
@@ -139,9 +141,10 @@ final class BridgeDevice {
         }
     }
 
-    /// Connects a namespace to the bridge by a new veth pair.
+    /// Connects a network namespace to the bridge with a new veth pair.
     ///
-    /// @param port name of the bridge's end, at most 15 bytes
+    /// @param port the name of the bridge end, at most 15 bytes
+    /// @param into the namespace that receives the other end
     void connect(String port, Links.NamespaceLink taskEnd, OpenDescriptor into) throws IOException {
         Links.Link bridge = Links.require(host, name.device());
         host.send(
@@ -152,8 +155,11 @@ final class BridgeDevice {
         configurePort(Links.require(host, port).index());
     }
 
-    /// With the kernel module br_netfilter, nf_tables also sees packets between two ports of a bridge. The rules of
-    /// [HostRules] then isolate containers, and redirected packets need hairpin mode.
+    /// Enables hairpin mode on a bridge port if br_netfilter is active, or otherwise port isolation if the bridge
+    /// is isolated.
+    ///
+    /// With br_netfilter, nf_tables also sees packets between two ports of a bridge. [HostRules] then isolates the
+    /// containers, and redirected packets need hairpin mode.
     private void configurePort(int port) throws IOException {
         if (settings.read("bridge/bridge-nf-call-iptables").equals(Optional.of("1"))) {
             host.send(Links.hairpinPort(port));
@@ -166,7 +172,7 @@ final class BridgeDevice {
         host.send(Links.remove(port));
     }
 
-    /// The bridge's ends of all veth pairs.
+    /// Returns the interfaces attached to this bridge, which are the bridge ends of veth pairs.
     List<Links.Link> ports() throws IOException {
         Optional<Links.Link> bridge = find();
         if (bridge.isEmpty()) {
@@ -180,7 +186,7 @@ final class BridgeDevice {
         host.send(Links.removeAll(ports.stream().map(Links.Link::index).toList()));
     }
 
-    /// Removes the bridge, if Panal has created it.
+    /// Deletes the bridge from the kernel, unless another program created the bridge.
     void remove() throws IOException {
         stopWatchingSysctls();
         if (find().filter(link -> link.alias().equals(name.mark())).isPresent()) {

@@ -16,13 +16,15 @@ import java.net.InetAddress;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The rules of the host's table for the bridge networks of this host, after those of [HostRules] in their chains.
+/// Generates the nf_tables rules for this host's bridge networks. The rules follow the rules of [HostRules] in the
+/// same chains.
 final class BridgeRules {
     private static final byte ICMP = 1;
     private static final byte ICMP6 = 58;
 
     private BridgeRules() {}
 
+    /// Adds the isolation, gateway mode and source NAT rules of all bridge networks to the host's table.
     static void add(Nftables table, HostTable.ContainerNetworks networks) {
         boolean guardsHost = !networks.routed().closed().isEmpty()
                 || networks.bridges().stream().anyMatch(bridge -> bridge.hasMode(BridgeNetwork.Mode.ISOLATED));
@@ -47,6 +49,7 @@ final class BridgeRules {
         networks.routed().closed().forEach(closed -> addPortRejection(table, closed));
     }
 
+    /// Drops all forwarded traffic into and out of an internal network's bridge.
     private static void addInternal(Nftables table, BridgeNetwork bridge) {
         table.rule("forwarded", all(entering(bridge), group(Expression.drop())));
         table.rule("forwarded", all(leaving(bridge), group(Expression.drop())));
@@ -86,7 +89,8 @@ final class BridgeRules {
         }
     }
 
-    /// Chooses the source address of packets to the outside.
+    /// Adds the SNAT or masquerade rule for packets that leave a bridge network, unless the network is internal,
+    /// routed or has masquerading disabled.
     private static void addSourceNat(Nftables table, BridgeNetwork bridge, boolean ipv6) {
         BridgeNetwork.Traffic traffic = bridge.traffic();
         BridgeNetwork.Gateway gateway = traffic.gateway(ipv6);
@@ -99,7 +103,8 @@ final class BridgeRules {
         }
     }
 
-    /// The kernel does not redirect these clients, so they would reach the socket of [PortReservations].
+    /// Rejects new connections to a host port in the address family for which the container is routed. The kernel
+    /// does not redirect these connections, which would otherwise reach the socket of [PortReservations].
     private static void addPortRejection(Nftables table, RoutedPorts.RejectedPort closed) {
         HostPortKey port = closed.port();
         Expression[] toAddress = port.hasAddress() ? toAddress(InetAddress.ofLiteral(port.address())) : group();
@@ -109,6 +114,7 @@ final class BridgeRules {
         table.rule("received", all(isIpVersion(closed.ipv6()), toAddress, toPort(port), isNew, group(refusal)));
     }
 
+    /// Matches packets with the given destination address.
     private static Expression[] toAddress(InetAddress address) {
         byte[] bytes = address.getAddress();
         int offset = bytes.length == 4 ? HostRules.IPV4_DESTINATION_OFFSET : HostRules.IPV6_DESTINATION_OFFSET;
@@ -116,6 +122,7 @@ final class BridgeRules {
                 Expression.load(Expression.Base.NETWORK, offset, bytes.length, FIRST), Expression.equal(FIRST, bytes));
     }
 
+    /// Matches packets with the given protocol and destination port.
     private static Expression[] toPort(HostPortKey port) {
         return all(
                 Expression.isProtocol(port.protocol()),
@@ -124,10 +131,12 @@ final class BridgeRules {
                         Expression.equal(FIRST, Expression.port(port.port()))));
     }
 
+    /// Matches packets that are forwarded to the bridge from another interface.
     private static Expression[] entering(BridgeNetwork bridge) {
         return all(incoming(false, bridge.device()), outgoing(true, bridge.device()));
     }
 
+    /// Matches packets that are forwarded from the bridge to another interface.
     private static Expression[] leaving(BridgeNetwork bridge) {
         return all(incoming(true, bridge.device()), outgoing(false, bridge.device()));
     }

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// The bridges of the bridge networks on this host.
+/// Keeps a Linux bridge in the kernel for each bridge network of this host.
 final class Bridges {
     private static final String ALIAS_PREFIX = "panal bridge ";
 
@@ -22,7 +22,7 @@ final class Bridges {
     private final KernelSettings settings;
     private final Ipv6Forwarding ipv6;
     private final Map<String, Entry> entries = new LinkedHashMap<>();
-    /// Whether the wanted bridges are known; before, none may be removed.
+    /// Records whether the desired bridges have been set. Until then, no bridge may be removed.
     private boolean hasDesiredState;
 
     Bridges(Netlink host, KernelSettings settings, Ipv6Forwarding ipv6) {
@@ -31,8 +31,9 @@ final class Bridges {
         this.ipv6 = ipv6;
     }
 
+    /// A desired bridge network and the handle of the corresponding Linux bridge.
     private record Entry(BridgeNetwork bridge, BridgeDevice device) {}
-    /// Sets the wanted bridges; [#reconcile] creates them.
+    /// Replaces the list of desired bridge networks. The kernel is changed only by the next [#reconcile].
     void setDesired(List<BridgeNetwork> desired) {
         entries.values().forEach(entry -> entry.device().stopWatchingSysctls());
         entries.clear();
@@ -61,9 +62,9 @@ final class Bridges {
         return Optional.ofNullable(entries.get(networkId)).map(Entry::device);
     }
 
-    /// Creates or repairs the wanted bridges, and removes others that Panal has created.
+    /// Creates or repairs the desired bridges, and removes any other bridge that Panal created for a network.
     ///
-    /// @param problems receives a sentence for each bridge that cannot be created
+    /// @param problems the list that receives a message for each bridge that cannot be created
     void reconcile(List<String> problems, Deviations findings) throws IOException {
         if (hasDesiredState && findings.shouldRepair()) {
             removeObsoleteBridges();
@@ -96,15 +97,15 @@ final class Bridges {
         entry.device().reconcile(bridge.gateways(), bridge.mtu(), findings);
     }
 
-    /// Whether a network can use an interface name: it must be free or belong to a bridge.
+    /// Returns whether a bridge network can use an interface name. The name must be free or belong to a bridge.
     boolean isUsable(String device) throws IOException {
         return Links.find(host, device).isEmpty()
                 || Links.kind(host, device).filter("bridge"::equals).isPresent();
     }
 
-    /// Creates or repairs a bridge and returns it.
+    /// Creates or repairs a network's bridge, and returns the bridge.
     ///
-    /// @throws IOException if that fails; the message is for users
+    /// @throws IOException if the network is unknown or the bridge cannot be set up; the message is for users
     BridgeDevice ensureBridge(String networkId) throws IOException {
         Entry desired = entries.get(networkId);
         if (desired == null) {

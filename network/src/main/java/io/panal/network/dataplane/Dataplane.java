@@ -41,11 +41,11 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Configures this host's part of the cluster's networks. Start at [#apply], which receives the whole wanted state
-/// and makes the kernel match it.
+/// Configures this host's part of the cluster's networks. Start at [#apply], which reconciles the kernel with the
+/// whole desired state.
 ///
-/// All calls are safe to repeat. A new daemon adopts what the earlier one has configured, without interrupting
-/// connections. Safe for concurrent use.
+/// All calls are idempotent and thread-safe. A restarted daemon adopts the previous daemon's configuration without
+/// interrupting connections.
 public final class Dataplane implements Closeable {
     private static final System.Logger LOG = System.getLogger(Dataplane.class.getName());
 
@@ -61,7 +61,7 @@ public final class Dataplane implements Closeable {
     private final HostNetworks hostNetworks;
     private final OrphanedVethPairs orphans = new OrphanedVethPairs();
     private final ReentrantLock lock = new ReentrantLock();
-    /// Signals that [#apply] has made the kernel match.
+    /// Signals waiting threads each time the kernel has been reconciled with the desired state.
     private final Condition reconciled = lock.newCondition();
     private final AtomicBoolean isUpdatePending = new AtomicBoolean();
     private final PeerMonitor peers;
@@ -69,19 +69,21 @@ public final class Dataplane implements Closeable {
     private final DriftCheck driftCheck;
     private final PeriodicCheck periodicCheck;
     private final HostProbes probes;
-    /// The last orders. They still contain tasks on unresponsive nodes, unlike the state of [TaskAttachments].
+    /// The desired state that the leader sent last. Unlike the state in [TaskAttachments], this state still
+    /// includes tasks on unresponsive nodes.
     private Optional<NetworkState> orders = Optional.empty();
     private volatile List<String> problems = List.of();
 
-    /// The directories and namespaces that a data plane uses.
+    /// The directories, host namespace and host settings with which a data plane works.
     ///
     /// @param runDirectory a directory that a reboot empties, such as `/run/panal`
-    /// @param host the namespace with the node's addresses
-    /// @param resolvConf the host's file; its name servers answer for names outside the cluster
-    /// @param pools subnets for networks of this host
-    /// @param permission while this file exists, the data plane opens the firewalls of other programs for itself
-    /// @param mayRoute whether the host may forward strangers' packets after the data plane has switched
-    ///   forwarding on
+    /// @param host the network namespace with the node's addresses
+    /// @param resolvConf the host's `resolv.conf`, whose name servers resolve names outside the cluster
+    /// @param pools the subnets for host-local networks
+    /// @param permission the marker file whose existence allows the data plane to add rules to other programs'
+    ///     firewalls
+    /// @param mayRoute whether the host may forward untrusted hosts' packets after the data plane has enabled IP
+    ///     forwarding
     public record Environment(
             Path runDirectory,
             NetworkNamespace host,
@@ -89,11 +91,14 @@ public final class Dataplane implements Closeable {
             AddressPools pools,
             Path permission,
             boolean mayRoute) {
+        /// Creates an environment with the default address pools, unrestricted forwarding, and the firewall
+        /// permission file in the run directory.
         public Environment(Path runDirectory, NetworkNamespace host, Path resolvConf) {
             this(runDirectory, host, resolvConf, AddressPools.DEFAULT, runDirectory.resolve("open-firewall"), true);
         }
 
-        /// For the namespace of this process.
+        /// Returns the environment for this process's network namespace, with the system-wide firewall
+        /// permission file.
         public static Environment ofHost(Path runDirectory, Path resolvConf, AddressPools pools, boolean mayRoute) {
             Path permission = Path.of(FirewallPermission.FILE);
             return new Environment(runDirectory, NetworkNamespace.ofProcess(), resolvConf, pools, permission, mayRoute);
@@ -111,11 +116,13 @@ public final class Dataplane implements Closeable {
             return overlaysIn(runDirectory);
         }
 
-        /// The directory with the namespace of each overlay.
+        /// Returns the subdirectory of a run directory in which the overlays' network namespaces are mounted.
         public static Path overlaysIn(Path runDirectory) {
             return runDirectory.resolve("network/overlays");
         }
 
+        /// Returns the directory that stores the network plan of each attached task, for adoption after a
+        /// daemon restart.
         Path plansDirectory() {
             return runDirectory.resolve("network/tasks");
         }
@@ -137,10 +144,10 @@ public final class Dataplane implements Closeable {
         }
     }
 
-    /// What depends on the kernel, and what tests change.
+    /// The data plane's options that depend on the kernel, or that tests override.
     ///
-    /// @param checkInterval between two checks for changes of other programs
-    /// @param mayKernelEncrypt whether the kernel encrypts networks if it can
+    /// @param checkInterval the time between two checks for changes by other programs
+    /// @param mayKernelEncrypt whether encrypted networks use the kernel's IPsec where available
     record Tuning(ReplyRouting replyRouting, Duration checkInterval, boolean mayKernelEncrypt) {
         Tuning(ReplyRouting replyRouting, Duration checkInterval) {
             this(replyRouting, checkInterval, true);
@@ -186,7 +193,7 @@ public final class Dataplane implements Closeable {
                 new TaskFilters(overlays, netfilter));
     }
 
-    /// Opens a data plane and adopts the existing tasks. It changes nothing until [#apply].
+    /// Opens a data plane and adopts the existing tasks. The kernel is not changed until [#apply].
     public static Dataplane open(Environment environment) throws IOException {
         return open(environment, new Tuning(ReplyRouting.ofThisKernel(), PeriodicCheck.DEFAULT_INTERVAL));
     }
@@ -200,7 +207,7 @@ public final class Dataplane implements Closeable {
         return dataplane;
     }
 
-    /// Holds the lock until it is closed.
+    /// A try-with-resources handle that releases the data plane's lock on close.
     interface Locked extends AutoCloseable {
         @Override
         void close();
@@ -211,6 +218,7 @@ public final class Dataplane implements Closeable {
         return lock::unlock;
     }
 
+    /// Restores the tasks, gateway addresses and port reservations that the previous daemon left behind.
     private void adopt() throws IOException {
         attachments.reset(overlays.hasExistingNamespaces());
         devices.gateway().adopt();
@@ -230,9 +238,9 @@ public final class Dataplane implements Closeable {
         }
     }
 
-    /// Makes the host match a state.
+    /// Reconciles the host's network configuration with the desired state from the leader.
     ///
-    /// @return a sentence for operators about each part that failed; the next call tries it again
+    /// @return a message for operators about each part that failed; the next call retries these parts
     /// @throws IOException if everything failed, for example because no interface has the node's address
     public List<String> apply(NetworkState newOrders) throws IOException {
         try (var _ = lock()) {
@@ -245,6 +253,7 @@ public final class Dataplane implements Closeable {
         }
     }
 
+    /// Applies the desired state, without the tasks on unresponsive nodes, and returns the problem messages.
     private List<String> reconcile(NetworkState desiredByOrders, Deviations findings) throws IOException {
         NetworkState desired = aliases.withAliases(
                 desiredByOrders.withoutBackendsOn(peers.unresponsive()), mesh -> overlays.canHaveIpv6(desiredByOrders, mesh));
@@ -262,10 +271,10 @@ public final class Dataplane implements Closeable {
         return recordProblems(found);
     }
 
-    /// Compares the wanted with the actual configuration.
+    /// Compares the whole desired network and firewall configuration with the actual configuration.
     ///
-    /// @param shouldRepair whether to repair differences
-    /// @return the differences; empty while nothing is wanted
+    /// @param shouldRepair whether to repair the differences
+    /// @return the differences; empty while there is no desired state
     public List<Deviation> examine(boolean shouldRepair) throws IOException {
         try (Deviations findings = Deviations.forFullCheck(shouldRepair)) {
             Firewalld firewalld;
@@ -299,7 +308,8 @@ public final class Dataplane implements Closeable {
                                 .formatted(deviation.where(), deviation.what(), deviation.found(), deviation.wanted())));
     }
 
-    /// Repairs what other programs have changed, if the kernel has notified of any change.
+    /// Repairs changes that other programs made to the firewall or the networks, if the kernel has reported any
+    /// change.
     private void checkForDrift() {
         try (var _ = lock()) {
             firewall.check();
@@ -307,7 +317,7 @@ public final class Dataplane implements Closeable {
         }
     }
 
-    /// Where the daemon's listeners register their ports.
+    /// Returns the callback through which the daemon's listeners register TCP ports with the host firewall.
     public NodeListeners listeners() {
         return (purpose, port) -> {
             try (var _ = lock()) {
@@ -317,18 +327,20 @@ public final class Dataplane implements Closeable {
         };
     }
 
-    /// Starts the periodic check for changes of other programs.
+    /// Starts the periodic check for network changes by other programs, unless already started.
     void startChecks() {
         periodicCheck.start();
     }
 
-    /// Whether this node has changed nothing itself for a while.
+    /// Returns whether the data plane has begun no network change within the last second.
     boolean isIdle() {
         return driftCheck.isIdle();
     }
 
-    /// Applies the orders again on another thread, because the calling one sends packets, and others wait for it
-    /// while they hold the lock. Changes during the wait for the lock are handled together.
+    /// Reapplies the desired state asynchronously, after the set of peers reached by kernel IPsec has changed.
+    ///
+    /// The calling thread sends packets, and holders of the lock may be waiting for that thread. Changes that
+    /// occur during the wait for the lock are coalesced.
     private void onDirectPeersChanged() {
         if (isUpdatePending.compareAndSet(false, true)) {
             Thread.ofVirtual().name("direct-peers").start(() -> {
@@ -340,6 +352,7 @@ public final class Dataplane implements Closeable {
         }
     }
 
+    /// Reapplies the last desired state after a change of another node, and logs any failure.
     private void applyAgain() {
         try (var _ = lock()) {
             if (orders.isPresent()) {
@@ -350,12 +363,13 @@ public final class Dataplane implements Closeable {
         }
     }
 
-    /// The hosts of other nodes that have stopped responding to this node.
+    /// Returns the addresses of the other nodes that have stopped responding to this node's pings.
     public Set<InetAddress> unresponsiveHosts() {
         return peers.unresponsive();
     }
 
-    /// Adds conflicts with other programs, logs the new problems, and keeps all for [#problems].
+    /// Adds subnet and address conflicts to the given problem messages, logs the new messages, and stores all for
+    /// [#problems].
     List<String> recordProblems(List<String> messages) throws IOException {
         List<BridgeNetwork> bridges = devices.bridges().desiredNetworks();
         messages.addAll(SubnetConflicts.problems(
@@ -372,27 +386,27 @@ public final class Dataplane implements Closeable {
         orphans.sweep(overlays, devices.vethPairs().hostBridges(), tasks.plans());
     }
 
-    /// The networks that exist only on this host.
+    /// Returns the API for the bridge, macvlan and ipvlan networks that exist only on this host.
     public HostNetworks hostNetworks() {
         return hostNetworks;
     }
 
-    /// The networks of all tasks, including those that are being attached.
+    /// Returns the network settings of all local tasks, including tasks that are still being attached.
     public List<TaskNetwork> tasks() {
         try (var _ = lock()) {
             return tasks.plans().stream().map(TaskPlan::task).toList();
         }
     }
 
-    /// The path of a task's namespace, even if it does not exist yet.
+    /// Returns the path of a task's network namespace, which need not exist yet.
     public Path namespace(String taskId) {
         return environment.namespacesDirectory().resolve(taskId);
     }
 
-    /// Waits until an overlay exists, or it is known why it cannot. In the second case, [#attach] reports the
-    /// reason.
+    /// Waits until an overlay has been set up on this node, or the setup has failed. After a failure, [#attach]
+    /// reports the reason.
     ///
-    /// @return false after the timeout
+    /// @return false on timeout
     public boolean awaitOverlay(String networkId, Duration timeout) throws InterruptedIOException {
         long left = timeout.toNanos();
         try (var _ = lock()) {
@@ -408,36 +422,37 @@ public final class Dataplane implements Closeable {
         }
     }
 
-    /// The result of the last [#apply], and what firewalls block.
+    /// Returns operator messages about the failures of the last [#apply], and about traffic that firewalls block.
     public List<String> problems() {
         return Stream.concat(problems.stream(), firewall.problems().stream()).toList();
     }
 
+    /// Returns the health checks for the host's DNS servers and conntrack table.
     public HostProbes probes() {
         return probes;
     }
 
-    /// Whether the host forwards strangers' packets because the data plane has switched forwarding on.
+    /// Returns whether the host forwards packets of untrusted hosts because the data plane enabled IP forwarding.
     public boolean isOpenRouter() {
         return firewall.isOpenRouter();
     }
 
-    /// Prepares a task's network. If the task already has a network, it is kept and changed: the task leaves the
-    /// networks that are not wanted any more, and joins new ones.
+    /// Creates a task's network namespace and connects the task to the desired networks. If the task is already
+    /// attached, the namespace is kept, and the task leaves obsolete networks and joins new networks.
     ///
-    /// @throws PortTakenException if one of its host ports is in use
-    /// @throws IOException if the network cannot be prepared; the message is for users, and nothing remains
+    /// @throws PortTakenException if a host port of the task is in use
+    /// @throws IOException if the setup fails; the message is for users, and the partial setup is removed
     public Sandbox attach(TaskNetwork desired) throws IOException {
         periodicCheck.start();
         driftCheck.recordOwnChange();
         return attachments.attach(desired);
     }
 
-    /// Says what runs in an attached network. Call it before the container starts, and in a new daemon before the
-    /// first [#apply].
+    /// Sets the service and privileges that determine an attached task's packet filters. Must be called before the
+    /// container starts, and after a daemon restart before the first [#apply].
     ///
-    /// @param service its key in [NetworkState#targets]; empty if it has none
-    /// @param hasNetAdmin whether it has `NET_ADMIN`, and so may send under other addresses than its own
+    /// @param service the service's key in [NetworkState#targets]; empty if there is none
+    /// @param hasNetAdmin whether the container has `NET_ADMIN`, and so may send from other source addresses
     public void configureTaskFilters(String taskId, String service, boolean hasNetAdmin) {
         try (var _ = lock()) {
             tasks.find(taskId).ifPresent(plan -> devices.filters().configureTask(plan, service, hasNetAdmin));
@@ -445,18 +460,18 @@ public final class Dataplane implements Closeable {
         }
     }
 
-    /// The network of a task, if it is ready.
+    /// Returns a task's network sandbox, or empty unless the task is fully attached.
     public Optional<Sandbox> findSandbox(String taskId) {
         return attachments.findSandbox(taskId);
     }
 
-    /// Removes a task's network. Safe to repeat.
+    /// Removes a task's network namespace, and releases the task's addresses and ports. Idempotent.
     public void detach(String taskId) throws IOException {
         driftCheck.recordOwnChange();
         attachments.detach(taskId);
     }
 
-    /// Removes the networks of all other tasks, and what interrupted attaches have left.
+    /// Detaches all tasks other than the given tasks, and removes the leftovers of interrupted attach calls.
     public void detachAllExcept(Set<String> taskIds) throws IOException {
         try (var _ = lock()) {
             for (TaskPlan plan : tasks.readyPlans()) {
@@ -475,8 +490,8 @@ public final class Dataplane implements Closeable {
         }
     }
 
-    /// Removes the cluster's networks from the kernel, because this node has left the swarm. Networks of this host
-    /// remain with their containers.
+    /// Removes the cluster's networks from the kernel after this node has left the swarm. Host-local networks and
+    /// their containers remain.
     public void clear() throws IOException {
         try (var _ = lock()) {
             detachAllExcept(tasks.readyPlans().stream()
@@ -508,7 +523,8 @@ public final class Dataplane implements Closeable {
         }
     }
 
-    /// Closes all sockets. The kernel keeps its configuration, and connections continue.
+    /// Stops the background checks and closes all sockets. The kernel configuration stays in place, so connections
+    /// continue.
     @Override
     public void close() throws IOException {
         lock.lock();
@@ -528,7 +544,7 @@ public final class Dataplane implements Closeable {
         }
     }
 
-    /// The files of a directory, sorted by name.
+    /// Returns the entries of a directory, sorted by name.
     static List<Path> listSorted(Path directory) throws IOException {
         return Directories.list(directory).stream().sorted().toList();
     }

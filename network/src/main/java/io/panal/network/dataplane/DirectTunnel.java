@@ -11,33 +11,36 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.util.Optional;
 
-/// The VXLAN interface of an encrypted overlay for nodes whose kernels encrypt by IPsec.
+/// Manages the VXLAN-over-IPsec interfaces through which an encrypted overlay reaches nodes that also encrypt in
+/// the kernel.
 ///
-/// It is in the overlay's namespace, whose only route leads to an IPsec interface. No change of the host's firewall
-/// or routes can therefore make its packets leave unencrypted, or let unencrypted packets in.
+/// The VXLAN interface is in the overlay's namespace, whose only route leads to an IPsec interface. No change to
+/// the host's firewall or routes can therefore let unencrypted packets out or in.
 ///
 /// @param inside a netlink socket in the overlay's namespace
 record DirectTunnel(NetworkNamespace namespace, Netlink inside) {
     static final String VXLAN_DEVICE = "vx1";
     static final String IPSEC_DEVICE = "esp0";
-    /// Bytes that the tunnel adds to an overlay's packet: Ethernet 14, VXLAN 8, UDP 8, IPv4 20.
+    /// The bytes that VXLAN encapsulation adds to an overlay packet: Ethernet 14, VXLAN 8, UDP 8, IPv4 20.
     private static final int VXLAN_OVERHEAD_BYTES = 50;
 
     private static final InetAddress DEFAULT_ROUTE_DESTINATION = InetAddress.ofLiteral("0.0.0.0");
 
-    /// Configuration of both interfaces. Their aliases contain it, so that a difference is noticed.
+    /// The desired settings of the VXLAN and IPsec interfaces. The interface aliases record the settings, so that
+    /// a difference is detected.
     ///
-    /// @param local this node's address, as other nodes know it
+    /// @param local this node's advertised address
     record Configuration(int vni, InetAddress local, int port, int mtu) {
         String interfaceAlias() {
             return "panal direct %d %s %d".formatted(vni, local.getHostAddress(), port);
         }
     }
 
-    /// Creates both interfaces again if one of them differs from the configuration.
+    /// Recreates the VXLAN and IPsec interfaces if either differs from the configuration.
     ///
-    /// @param host a netlink socket in the host's namespace, whose IPsec state they use
-    /// @return the VXLAN interface, not yet a port of the bridge; empty if it is missing and may not be created now
+    /// @param host a netlink socket in the host's namespace, which holds the IPsec state
+    /// @return the VXLAN interface, not yet attached to the bridge; empty if the interface is missing and repairs
+    ///     are disabled
     Optional<Links.Link> reconcile(Configuration desired, Netlink host, String where, Deviations findings) throws IOException {
         boolean right = isInterfaceUpToDate(IPSEC_DEVICE, desired, desired.mtu() + VXLAN_OVERHEAD_BYTES) && isInterfaceUpToDate(VXLAN_DEVICE, desired, desired.mtu());
         if (findings.reportUnless(right, where, "interface " + VXLAN_DEVICE, "not " + desired.interfaceAlias(), desired.interfaceAlias())) {

@@ -11,11 +11,12 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
 
-/// Notices when other programs change Panal's part of the kernel's network configuration, and starts repairs.
+/// Detects changes that other programs make to Panal's network configuration in the kernel, and triggers repairs.
 final class DriftCheck implements Closeable {
     private static final System.Logger LOG = System.getLogger(Dataplane.class.getName());
 
-    /// Changes within this time are handled together, because each check compares everything.
+    /// The time within which consecutive changes by the data plane share a single drift check, because each check
+    /// compares everything.
     private static final Duration BATCH_WINDOW = Duration.ofSeconds(1);
 
     private final Dataplane.Environment environment;
@@ -23,15 +24,15 @@ final class DriftCheck implements Closeable {
     private final TaskAttachments.Devices devices;
     private final TaskAttachments attachments;
     private final Watches watches;
-    /// Whether something has changed since the last successful check.
+    /// Records whether the kernel's configuration has changed since the last successful check.
     private boolean isRepairPending;
-    /// Why the last repair failed; empty if it succeeded.
+    /// The error message of the last repair, kept to avoid duplicate log lines; empty after a success.
     private String lastFailureMessage = "";
     private boolean closed;
-    /// When this node last changed something itself, by [System#nanoTime].
+    /// The [System#nanoTime] at which the data plane last began a change.
     private volatile long lastOwnChangeNanos = System.nanoTime() - BATCH_WINDOW.toNanos();
 
-    /// What tells of changes in the host's namespace.
+    /// The sources of change notifications for the interfaces and nf_tables tables of the host's namespace.
     record Watches(NamespaceChanges links, TableWatch tables) {}
 
     DriftCheck(
@@ -47,8 +48,11 @@ final class DriftCheck implements Closeable {
         this.watches = watches;
     }
 
-    /// Compares the kernel with the wanted state, and repairs what can be repaired separately. Until a state or a
-    /// network of this host is known, it looks only for a table that somebody has loaded.
+    /// Compares overlays, bridges, veth pairs and filters with the desired state, and repairs the parts that can
+    /// be repaired separately.
+    ///
+    /// Until there is a cluster state or a host-local network, checks only for a copy of Panal's nf_tables table
+    /// that another program has loaded.
     void run(LocalTasks tasks, List<String> problems, Deviations findings) throws IOException {
         if (!hasDesiredState()) {
             checkTable(findings);
@@ -75,6 +79,8 @@ final class DriftCheck implements Closeable {
         }
     }
 
+    /// Compares the host's nf_tables table with the last written content, if the check is thorough, or is deep and
+    /// a table has changed.
     private void checkTable(Deviations findings) throws IOException {
         if (findings.isDeep()
                 && attachments.mayReplaceTable()
@@ -90,7 +96,7 @@ final class DriftCheck implements Closeable {
         return needsForwarding() || !devices.parents().desiredNetworks().isEmpty();
     }
 
-    /// Whether packets of containers pass the host's namespace.
+    /// Returns whether container traffic is routed through the host's namespace, which requires IP forwarding.
     private boolean needsForwarding() {
         return isGatewayDesired() || !devices.bridges().desiredNetworks().isEmpty();
     }
@@ -99,26 +105,27 @@ final class DriftCheck implements Closeable {
         return attachments.state().isPresent() || devices.gateway().isCreated();
     }
 
-    /// The subnets of all overlays.
+    /// Returns the subnets of all overlays in the desired state.
     private List<Cidr> overlaySubnets() {
         return attachments.state().map(NetworkState::subnets).orElse(List.of()).stream()
                 .map(Cidr::of)
                 .toList();
     }
 
-    /// Repairs everything that differs from the wanted state.
+    /// A callback that reconciles the whole data plane after drift has been detected.
     @FunctionalInterface
     interface Repair {
+        /// Repairs every difference from the desired state, and records the differences in `findings`.
         void run(Deviations findings) throws IOException;
     }
 
-    /// Whether this node has changed nothing itself for a while.
+    /// Returns whether the data plane has begun no network change within the last second.
     boolean isIdle() {
         return System.nanoTime() - lastOwnChangeNanos > BATCH_WINDOW.toNanos();
     }
 
-    /// Prepares for an own change. It first repairs and reports what other programs have changed, because the own
-    /// change would repair that without a report.
+    /// Repairs and reports changes by other programs just before the data plane makes a change, which would
+    /// otherwise repair the drift silently. Skips the check if the previous change was less than a second ago.
     void beforeOwnChange(LocalTasks tasks, Repair repair) {
         if (isIdle()) {
             check(tasks, repair);
@@ -126,12 +133,13 @@ final class DriftCheck implements Closeable {
         recordOwnChange();
     }
 
-    /// Notes that this node changes something itself.
+    /// Records the time of a network change by the data plane, for [#isIdle].
     void recordOwnChange() {
         lastOwnChangeNanos = System.nanoTime();
     }
 
-    /// Repairs if anything has changed since the last check. The next check repeats a failed repair.
+    /// Runs the repair if the kernel's network configuration has changed since the last check. The next check
+    /// retries a failed repair.
     void check(LocalTasks tasks, Repair repair) {
         try {
             isRepairPending |=
@@ -152,6 +160,8 @@ final class DriftCheck implements Closeable {
         }
     }
 
+    /// Polls every source of change notifications, and returns whether the kernel's configuration has changed or
+    /// an awaited port has become free.
     private boolean hasChanged(LocalTasks tasks) throws IOException {
         boolean any = watches.links().hasChanged();
         any |= watches.tables().hasChanged();

@@ -9,11 +9,11 @@ import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.Optional;
 
-/// Checks whether another host uses this node's address, and so receives packets for this node.
+/// Detects by ARP whether another host uses this node's IP address, and so receives this node's packets.
 ///
-/// Only the address's owner can find that out: other nodes just see that this node answers irregularly.
+/// Only the owner of the address can detect the conflict: other nodes see merely intermittent responses.
 final class DuplicateAddressCheck implements Closeable {
-    /// [PeerMonitor] begins a round every two seconds; every fifth of them sends a probe.
+    /// The number of [PeerMonitor] ping rounds, each two seconds long, between two ARP probes.
     private static final int ROUNDS_PER_PROBE = 5;
 
     private static final System.Logger LOG = System.getLogger(DuplicateAddressCheck.class.getName());
@@ -28,12 +28,12 @@ final class DuplicateAddressCheck implements Closeable {
         this.host = host;
     }
 
-    /// Sets the node's address.
+    /// Sets the node address that is checked for duplicates.
     void watch(InetAddress local) {
         address = Optional.of(local);
     }
 
-    /// Begins a round. Every fifth round sends an ARP probe.
+    /// Counts a ping round, and sends an ARP probe for the node's IPv4 address in every fifth round.
     void beginRound() {
         round = (round + 1) % ROUNDS_PER_PROBE;
         if (round == 0 && address.orElse(InetAddress.getLoopbackAddress()) instanceof Inet4Address local) {
@@ -46,7 +46,7 @@ final class DuplicateAddressCheck implements Closeable {
         }
     }
 
-    /// Ends a round and reads the replies.
+    /// Reads the replies to this round's ARP probe, if a probe was sent.
     ///
     /// @return whether [#problem] has changed
     boolean endRound() {
@@ -69,7 +69,7 @@ final class DuplicateAddressCheck implements Closeable {
                 .formatted(mac, address.map(InetAddress::getHostAddress).orElse(""));
     }
 
-    /// Describes a conflict for operators.
+    /// Returns a message for operators if the last probe found another host with this node's address.
     Optional<String> problem() {
         return problem;
     }

@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// The encrypted overlays of this node. The link and the kernel's encryption are open only while there is such an
-/// overlay.
+/// Starts, updates and removes the encrypted overlays of this node. The [EncryptionLink] and the kernel's IPsec
+/// sockets are open only while such an overlay exists.
 final class EncryptedNetworks implements Closeable {
     private final NetworkNamespace host;
     private final boolean mayUseKernel;
@@ -27,15 +27,18 @@ final class EncryptedNetworks implements Closeable {
     private Optional<EncryptionLink.LocalEndpoint> local = Optional.empty();
     private Optional<KernelEncryption> kernel = Optional.empty();
 
-    /// @param mayUseKernel whether to let the kernel encrypt if it can
-    /// @param onDirectPeers called on the link's thread after [#directPeers] has changed
+    /// Creates an empty set of encrypted overlays, without opening any socket.
+    ///
+    /// @param mayUseKernel whether to use the kernel's IPsec where available
+    /// @param onDirectPeers the callback that runs on the encryption thread after [#directPeers] has changed
     EncryptedNetworks(NetworkNamespace host, boolean mayUseKernel, Runnable onDirectPeers) {
         this.host = host;
         this.mayUseKernel = mayUseKernel;
         this.onDirectPeers = onDirectPeers;
     }
 
-    /// Sets the node's addresses. If they have changed, all networks must be started again.
+    /// Sets this node's addresses for encrypted traffic. A change closes the encryption link, after which all
+    /// networks must be started again.
     void setLocal(EncryptionLink.LocalEndpoint addresses) throws IOException {
         boolean isUpToDate = local.filter(addresses::equals).isPresent()
                 && link.filter(EncryptionLink::isOpen).isPresent();
@@ -49,9 +52,9 @@ final class EncryptedNetworks implements Closeable {
         return link.filter(open -> open.isActive(network)).isPresent();
     }
 
-    /// Starts a network on a new TAP interface.
+    /// Starts encrypting an overlay's frames through a new TAP interface in the overlay's namespace.
     ///
-    /// @throws IOException if this node cannot encrypt; the message says what is missing
+    /// @throws IOException if this node cannot encrypt; the message names the missing feature
     void start(OverlayNetwork overlay, String device, NetworkNamespace namespace) throws IOException {
         EncryptionLink open = ensureLinkOpen(overlay);
         open.stop(overlay.id());
@@ -77,27 +80,29 @@ final class EncryptedNetworks implements Closeable {
         return link.get();
     }
 
-    /// Whether this node's kernel encrypts frames for nodes whose kernels also can.
+    /// Returns whether this node uses kernel IPsec towards nodes that also support IPsec.
     boolean usesKernel() {
         return link.isPresent() && kernel.isPresent();
     }
 
-    /// Whether any program has changed the kernel's IPsec state since the last call.
+    /// Returns whether any program has changed the kernel's IPsec state since the last call.
     boolean hasChanged() throws IOException {
         return kernel.isPresent() && kernel.get().hasChanged();
     }
 
-    /// Whether the kernel still has all associations and policies of a network.
+    /// Returns whether the kernel still has all IPsec security associations and policies of a network.
     boolean isIpsecStateComplete(String network, int vni) throws IOException {
         return link.isEmpty() || link.get().isIpsecStateComplete(network, vni);
     }
 
-    /// The nodes for which the kernels on both sides encrypt a network's frames.
+    /// Returns the nodes with which a network's frames are exchanged by kernel IPsec, bypassing this process.
     Set<InetAddress> directPeers(String network) {
         return link.map(open -> open.directPeers(network)).orElse(Set.of());
     }
 
-    /// The node's address, as other nodes know it.
+    /// Returns the address under which other nodes reach this node.
+    ///
+    /// @throws IllegalStateException if no address has been set for encrypted networks
     InetAddress advertisedAddress() {
         return local.orElseThrow(() -> new IllegalStateException("this node has no encrypted network"))
                 .advertised();
@@ -109,9 +114,10 @@ final class EncryptedNetworks implements Closeable {
         }
     }
 
-    /// Removes a network that is no longer on this node.
+    /// Stops encryption for a network that is no longer on this node, and deletes the network's IPsec state.
     ///
-    /// @param mayHaveKernelKeys whether the kernel may still have keys of it, also from an earlier daemon
+    /// @param mayHaveKernelKeys whether the kernel may still hold keys of the network, possibly from a previous
+    ///     daemon
     void remove(String network, int vni, boolean mayHaveKernelKeys) throws IOException {
         if (link.isPresent()) {
             link.get().remove(network, vni);

@@ -9,14 +9,16 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Runs the program of a firewall that cannot be changed by netlink.
+/// Runs the command-line tool of a firewall that cannot be configured through netlink.
 final class FirewallCommand {
     private static final String TIMEOUT_SECONDS = "60";
 
     private FirewallCommand() {}
 
-    /// @return what it printed
-    /// @throws IOException if it failed
+    /// Runs a command in the host's network namespace, with a timeout of 60 seconds.
+    ///
+    /// @return stdout and stderr combined
+    /// @throws IOException if the exit status is not zero
     static String run(NetworkNamespace host, List<String> command) throws IOException {
         List<String> all = new ArrayList<>(List.of("timeout", TIMEOUT_SECONDS, "nsenter", "--net=" + host.path()));
         all.addAll(command);

@@ -7,16 +7,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// What a host's firewall must let pass for Panal.
+/// The traffic that a host's firewall must allow for Panal.
 ///
 /// @param devices the interfaces whose packets are forwarded
-/// @param direct the devices whose containers the outside may reach at their own addresses
+/// @param direct the interfaces whose containers are reachable from outside at the container addresses
 /// @param dockerBridges the bridges of Docker's containers
 /// @param nodes the addresses of the swarm's nodes
-/// @param nodePorts the ports that are open to these addresses; in a swarm they may also send ESP, VRRP and ICMP
+/// @param nodePorts the ports that are open to the nodes; in a swarm, nodes may also send ESP, VRRP and ICMP
 /// @param publicPorts the ports that are open to everybody
-/// @param vxlanPort UDP port of VXLAN, which is closed to all others even without a firewall; empty outside a
-///     swarm
+/// @param vxlanPort the VXLAN UDP port, closed to all other hosts even without a firewall; empty outside a swarm
 record FirewallOpenings(
         List<String> devices,
         List<String> direct,
@@ -37,12 +36,12 @@ record FirewallOpenings(
         publicPorts = Set.copyOf(publicPorts);
     }
 
-    /// The interfaces behind which there are only containers, and no nodes.
+    /// Returns Panal's and Docker's interfaces that lead only to containers, and never to nodes.
     List<String> containerDevices() {
         return Stream.concat(devices.stream(), dockerBridges.stream()).toList();
     }
 
-    /// Whether anything must reach the host itself.
+    /// Returns whether any port of the host must be open to incoming traffic.
     boolean hasInput() {
         return !nodePorts.isEmpty() || !publicPorts.isEmpty();
     }

@@ -24,12 +24,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// The host's table `inet panal_firewall`: drops VXLAN of strangers, and marks the packets of [FirewallOpenings].
+/// Maintains the host's nf_tables table `inet panal_firewall`, which drops VXLAN packets from untrusted hosts, and
+/// marks the packets that [FirewallOpenings] allows.
 ///
-/// A packet has the mark only while the other firewalls' chains see it. A mark from before would let anything
-/// pass, and one that remained would pass to the packets inside a tunnel.
+/// A packet carries the mark only while traversing the other firewalls' chains. A pre-existing mark would let any
+/// packet pass, and a leftover mark would be inherited by the packets inside a tunnel.
 final class FirewallTable {
-    /// One bit of a packet's mark.
+    /// The bit of the packet mark (fwmark) that makes Panal's rule in other firewalls accept a packet.
     static final int MARK = 0x02000000;
 
     private static final TableCheck.Table TABLE = new TableCheck.Table(Nftables.Family.INET, "panal_firewall");
@@ -37,20 +38,23 @@ final class FirewallTable {
     private static final int PRIORITY_AFTER_OTHERS = 1000;
     private static final int VRRP = 112;
 
-    /// ICMP, ESP, ICMPv6 and VRRP.
+    /// The IP protocols that are accepted from other swarm nodes: ICMP, ESP, ICMPv6 and VRRP.
     private static final List<Integer> PROTOCOLS_OF_NODES = List.of(1, 50, 58, VRRP);
 
-    /// Also begins the names of the bridges of `panal machine`, which need their way out like containers.
+    /// The name prefix of the bridges whose traffic is forwarded. Also covers the bridges of `panal machine`,
+    /// because machines need outbound access like containers.
     private static final String BRIDGE_NAME_PREFIX = "panal-";
 
     private final Netlink netlink;
+    /// The content last written to the kernel; empty if the whole table must be rewritten.
     private Optional<FirewallOpenings> written = Optional.empty();
 
     FirewallTable(Netlink netlink) {
         this.netlink = netlink;
     }
 
-    /// Makes the table match in one transaction. Nodes and open ports are elements of sets, so they change no rule.
+    /// Updates the kernel's table in a single transaction. Nodes and open ports are set elements, so changes to
+    /// nodes or ports rewrite no rule.
     void reconcile(FirewallOpenings desired) throws IOException {
         if (written.equals(Optional.of(desired))) {
             return;
@@ -83,8 +87,8 @@ final class FirewallTable {
         }
     }
 
-    /// Compares the kernel's table with what was written last. If it differs, the next [#reconcile] writes all of
-    /// it.
+    /// Compares the kernel's table with the last written content. After a difference, the next [#reconcile]
+    /// rewrites the whole table.
     void check(Deviations findings) throws IOException {
         if (written.isEmpty()) {
             return;
@@ -109,6 +113,7 @@ final class FirewallTable {
         }
     }
 
+    /// Returns the set keys of the addresses of a family that are in `all` but not in `except`.
     private static List<byte[]> addressKeys(Set<InetAddress> all, Set<InetAddress> except, boolean isIpv6) {
         return all.stream()
                 .filter(node -> (node instanceof Inet6Address) == isIpv6 && !except.contains(node))
@@ -116,6 +121,7 @@ final class FirewallTable {
                 .toList();
     }
 
+    /// Returns the set keys of the ports of a scope that are in `all` but not in `except`.
     private static List<byte[]> portKeys(Set<HostPortKey> all, Set<HostPortKey> except, PortScope scope) {
         return all.stream()
                 .filter(port -> PortScope.of(port) == scope && !except.contains(port))
@@ -142,8 +148,11 @@ final class FirewallTable {
         table.rule("after_forward", unmark());
     }
 
-    /// Keeps this host from forwarding VXLAN that other nodes would take for a node's. Swarms inside containers and
-    /// machines talk over their bridge with their own addresses, which no rule here concerns.
+    /// Adds rules that stop containers from sending VXLAN or VRRP packets that other nodes would attribute to a
+    /// node.
+    ///
+    /// Swarms nested in containers or machines communicate over a bridge with different addresses, and are not
+    /// affected.
     private static void addTunnelGuards(Nftables table, FirewallOpenings desired, int port) {
         table.chain("tunnel_of_container");
         for (Expression[] node : List.of(isNode(false, 12), isNode(false, 16), isNode(true, 8), isNode(true, 24))) {
@@ -160,13 +169,13 @@ final class FirewallTable {
                             group(Expression.goTo("tunnel_of_container"))));
             table.rule("masqueraded_tunnel", all(outgoing(true, device), group(Expression.accept())));
         }
-        // With this node's address as its source, a container could make the holder give a moving address up.
+        // With this node's source address, a container could make the VRRP master release a moving address.
         table.chain("vrrp");
         desired.containerDevices()
                 .forEach(device ->
                         table.rule("vrrp", all(incoming(true, device), group(Expression.goTo("tunnel_of_container")))));
         table.rule("forwarded_tunnels", all(isProtocol(VRRP), group(Expression.goTo("vrrp"))));
-        // To any address, because a node may have some that it has not reported.
+        // Drop regardless of the destination, because a node may have unreported addresses.
         table.rule("masqueraded_tunnel", Expression.drop());
         table.chain("after_nat", "filter", Nftables.Hook.POSTROUTING, PRIORITY_AFTER_OTHERS);
         table.rule(
@@ -177,6 +186,8 @@ final class FirewallTable {
                         group(Expression.goTo("masqueraded_tunnel"))));
     }
 
+    /// Adds the input chains, which mark packets to open ports and drop VXLAN packets that do not come from a
+    /// node.
     private static void addInput(Nftables table, FirewallOpenings desired) {
         table.chain("from_nodes");
         for (HostPortKey port : desired.nodePorts()) {
@@ -208,7 +219,8 @@ final class FirewallTable {
         table.rule("before_input", Expression.goTo("from_strangers"));
     }
 
-    /// Marks what containers send, the answers to it, and connections to published ports.
+    /// Adds the forward chains, which mark outbound container traffic, the replies, and connections to published
+    /// ports.
     private static void addForwarding(Nftables table, FirewallOpenings desired) {
         table.chain("to_containers");
         table.chain("before_forward", "filter", Nftables.Hook.FORWARD, PRIORITY_BEFORE_OTHERS);
@@ -237,7 +249,9 @@ final class FirewallTable {
         }
     }
 
-    /// @param offset the offset of the address in the IP header
+    /// Matches packets whose source or destination address belongs to a swarm node.
+    ///
+    /// @param offset the byte offset of the address in the IP header
     private static Expression[] isNode(boolean isIpv6, int offset) {
         return all(
                 isFamily(isIpv6 ? Expression.FAMILY_IPV6 : Expression.FAMILY_IPV4),

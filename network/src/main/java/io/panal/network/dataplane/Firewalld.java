@@ -16,10 +16,11 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// Keeps [Panal's files][FirewalldFile] in firewalld's configuration, and the running firewall equal to them.
+/// Maintains [Panal's files][FirewalldFile] in firewalld's configuration, and keeps the running firewall in sync
+/// with these files.
 ///
-/// firewalld cannot match a mark, and from version 2.2 on the kernel lets nobody else change its table. Its program
-/// takes a third of a second for each call, so changes are made on another thread.
+/// firewalld cannot match a packet mark, and since version 2.2 the kernel lets no other program change firewalld's
+/// table. Each `firewall-cmd` call takes a third of a second, so changes are made on a background thread.
 final class Firewalld {
     static final String TABLE = "firewalld";
 
@@ -29,43 +30,46 @@ final class Firewalld {
     private final NetworkNamespace host;
     private final ReentrantLock lock = new ReentrantLock();
     private final AtomicBoolean isReconcilePending = new AtomicBoolean();
-    /// Empty while firewalld does not run, or may not be changed.
+    /// The traffic that firewalld must allow; empty while firewalld is not running or may not be changed.
     private volatile Optional<FirewallOpenings> desired = Optional.empty();
 
     private volatile Optional<String> failure = Optional.empty();
-    /// What the running firewall is known to have. Guarded by the lock.
+    /// The files whose content is known to be active in the running firewall. Guarded by the lock.
     private List<FirewalldFile> applied = List.of();
 
     Firewalld(NetworkNamespace host) {
         this.host = host;
     }
 
-    /// Sets what is wanted, and changes nothing.
+    /// Sets the traffic that firewalld must allow, without applying the change.
     ///
-    /// @return whether [#reconcileAsync] has something to do
+    /// @return whether a call to [#reconcileAsync] is needed
     boolean setDesired(Optional<FirewallOpenings> next) {
         boolean hasChanged = !desired.equals(next);
         desired = next;
         return next.isPresent() && (hasChanged || failure.isPresent());
     }
 
-    /// Why the last change failed.
+    /// Returns the error message of the last update of firewalld, or empty if the update succeeded or firewalld is
+    /// not managed.
     Optional<String> failure() {
         return desired.isPresent() ? failure : Optional.empty();
     }
 
-    /// Changes during the wait for the lock are made together.
+    /// Updates firewalld on a background thread. Requests that arrive during the wait for the lock are coalesced.
     void reconcileAsync() {
         if (isReconcilePending.compareAndSet(false, true)) {
             Thread.ofVirtual().name("firewalld").start(() -> reconcile(Deviations.forUpdate(), () -> isReconcilePending.set(false)));
         }
     }
 
-    /// Compares everything, and returns when the repairs are made.
+    /// Compares all of Panal's files and the running firewall with the desired state, and blocks until any repairs
+    /// are done.
     void examine(Deviations findings) {
         reconcile(findings, () -> applied = List.of());
     }
 
+    /// Updates firewalld under the lock, and records a failure instead of throwing.
     private void reconcile(Deviations findings, Runnable onLocked) {
         lock.lock();
         try {
@@ -117,6 +121,7 @@ final class Firewalld {
         }
     }
 
+    /// Adds and removes items with `firewall-cmd` until the running zone, policy or ipset equals the file.
     private void reconcileRuntime(FirewalldFile file, Deviations findings) throws IOException {
         FirewalldFile.Kind kind = file.kind();
         String object = "--%s=%s".formatted(kind.keyword, file.name());

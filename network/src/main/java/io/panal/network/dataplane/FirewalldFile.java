@@ -7,21 +7,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// One of Panal's own files in firewalld's configuration. Source: firewalld.zone(5), .policy(5), .ipset(5).
+/// A zone, policy or ipset file that Panal writes into firewalld's configuration. Source: firewalld.zone(5),
+/// firewalld.policy(5), firewalld.ipset(5).
 ///
-/// @param head the XML before its items
-/// @param items the XML of each, by the form in which `firewall-cmd` prints and takes it
+/// @param head the XML that precedes the items
+/// @param items the XML of each item, keyed by the item in `firewall-cmd` syntax
 record FirewalldFile(Kind kind, String name, String head, Map<String, String> items) {
-    /// The firewall's rules contain this name once it has loaded the files.
+    /// The name of Panal's firewalld policy, which appears in the firewall's rules once firewalld has loaded the
+    /// files.
     static final String POLICY = "panal-nodes";
 
+    /// The name of Panal's firewalld zone, and the name prefix of the interfaces in that zone.
     private static final String PREFIX = "panal";
 
     FirewalldFile {
         items = new TreeMap<>(items);
     }
 
-    /// With the words that `firewall-cmd` has for it.
+    /// The types of firewalld objects, each with the configuration directory and the `firewall-cmd` keywords.
     enum Kind {
         ZONE("zone", "zones", "interface", "--list-interfaces"),
         IPSET("ipset", "ipsets", "entry", "--get-entries"),
@@ -40,7 +43,8 @@ record FirewalldFile(Kind kind, String name, String head, Map<String, String> it
         }
     }
 
-    /// All files, each after those that it refers to. firewalld itself accepts connections to published ports.
+    /// Returns the files that allow the given traffic, in dependency order. Published ports need no rule, because
+    /// firewalld already accepts such connections.
     static List<FirewalldFile> of(FirewallOpenings desired) {
         return List.of(nodeIpset(desired, 4), nodeIpset(desired, 6), policy(desired), zone(desired));
     }
@@ -54,7 +58,8 @@ record FirewalldFile(Kind kind, String name, String head, Map<String, String> it
         return text.append("</%s>\n".formatted(kind.keyword)).toString();
     }
 
-    /// Like Docker's zone. The pattern covers a new network from its first packet on.
+    /// Builds the zone that accepts traffic from Panal's interfaces, like Docker's zone. The wildcard `panal+`
+    /// covers a new network from the first packet on.
     private static FirewalldFile zone(FirewallOpenings desired) {
         Map<String, String> items = new TreeMap<>(Map.of(PREFIX + "+", "<interface name=\"%s+\"/>".formatted(PREFIX)));
         desired.devices().stream()
@@ -75,6 +80,7 @@ record FirewalldFile(Kind kind, String name, String head, Map<String, String> it
         return new FirewalldFile(Kind.IPSET, POLICY + ipVersion, head, items);
     }
 
+    /// Builds the policy that opens the host's ports, either to swarm nodes or to everybody.
     private static FirewalldFile policy(FirewallOpenings desired) {
         Map<String, String> items = new TreeMap<>();
         for (int version : List.of(4, 6)) {

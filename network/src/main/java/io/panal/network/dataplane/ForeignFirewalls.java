@@ -18,31 +18,37 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The chains of other programs that drop by default, and Panal's one rule in each of them.
+/// Finds other programs' firewall chains that drop by default, and keeps a single accept rule for Panal in each
+/// chain.
 ///
-/// An accept in Panal's table cannot override a drop in another one. The rule accepts what [FirewallTable] has marked.
-/// It stands where the chain's default begins, if need be in a chain that it jumps to, so every rule that an
-/// administrator wrote comes first.
+/// An accept in Panal's table cannot override a drop in another table. The rule accepts the packets that
+/// [FirewallTable] has marked. The rule is placed just before the chain's default handling, in a jump target if
+/// necessary, so that all of the administrator's rules take precedence.
 final class ForeignFirewalls {
-    /// Identifies the rule, also after another program has saved and loaded it.
+    /// The rule comment that identifies Panal's accept rule, even after another program has saved and restored the
+    /// rules.
     static final String COMMENT = "panal: marked packets";
 
     private final NetworkNamespace host;
     private final Netlink netfilter;
     private final TableWatch tables;
-    /// The kernel does not notify of changes to the tables of iptables-legacy.
+    /// The last seen summary of the iptables-legacy tables, which are polled because the kernel sends no change
+    /// notifications for these tables.
     private List<LegacyIptables.TableFingerprint> legacyTableShapes = List.of();
 
-    /// A chain that drops Panal's packets.
+    /// A firewall chain of another program that drops Panal's packets.
     ///
-    /// @param remedy what to do, or what has failed
-    /// @param hasFailed whether to try again
+    /// @param remedy the advice for the operator, or the error message
+    /// @param hasFailed whether a change to the chain failed and should be retried
     record BlockingChain(FilterChain.Name name, Nftables.Hook hook, String remedy, boolean hasFailed) {
+        /// Describes a chain that blocks traffic only because Panal lacks the permission to add a rule.
         static BlockingChain untilPermitted(FilterChain chain) {
             return new BlockingChain(chain.name(), chain.hook(), "run `panal doctor --fix` on this node", false);
         }
     }
 
+    /// Starts watching the host's nf_tables for changes by other programs.
+    ///
     /// @param netfilter a socket for the host's nf_tables
     ForeignFirewalls(NetworkNamespace host, Netlink netfilter) throws IOException {
         this.host = host;
@@ -50,19 +56,19 @@ final class ForeignFirewalls {
         tables = new TableWatch(netfilter, true);
     }
 
-    /// Whether another program has changed a table since the last [#reset].
+    /// Returns whether another program has changed an nf_tables or iptables-legacy table since the last [#reset].
     boolean hasChanged() throws IOException {
         return tables.hasChanged() || !legacyTableShapes.equals(host.enter(LegacyIptables::readFingerprints));
     }
 
-    /// Notes that the tables are about to be compared.
+    /// Clears the change detection of [#hasChanged]. Called just before the tables are compared.
     void reset() throws IOException {
         boolean _ = tables.hasChanged();
         tables.reset();
         legacyTableShapes = host.enter(LegacyIptables::readFingerprints);
     }
 
-    /// All base chains at the input and forward hooks.
+    /// Reads all base chains at the input and forward hooks, from nf_tables and iptables-legacy.
     List<FilterChain> readChains() throws IOException {
         List<FilterChain> chains = new ArrayList<>(FilterChains.read(netfilter));
         for (LegacyIptables.TableFingerprint table : host.enter(LegacyIptables::readFingerprints)) {
@@ -71,7 +77,8 @@ final class ForeignFirewalls {
         return chains;
     }
 
-    /// Whether a chain drops Panal's packets as it is.
+    /// Returns the blocking chain with a remedy if a base chain currently drops Panal's packets, or empty
+    /// otherwise.
     static Optional<BlockingChain> findBlocking(FilterChain chain) {
         boolean lacksRule =
                 chain.dropsByDefault() && mayHaveRule(chain) && chain.rulesBeforeDefaultDrop().stream().noneMatch(ForeignFirewalls::isPanalRule);
@@ -79,8 +86,8 @@ final class ForeignFirewalls {
                 .or(() -> lacksRule ? Optional.of(BlockingChain.untilPermitted(chain)) : Optional.empty());
     }
 
-    /// A drop of everything that Panal does not override. An administrator whose rule names Panal before it
-    /// knows that.
+    /// Finds an unconditional drop that Panal does not override. Returns empty if an earlier rule mentions
+    /// `panal`, which shows that the administrator is aware of the drop.
     private static Optional<BlockingChain> findDeliberateDrop(FilterChain chain) {
         boolean isAcknowledged = chain.rulesBeforeDefaultDrop().stream()
                 .takeWhile(rule -> !rule.dropsIpv4())
@@ -97,7 +104,8 @@ final class ForeignFirewalls {
                 .map(name -> new BlockingChain(chain.name().withChain(name), chain.hook(), remedy, false));
     }
 
-    /// Of iptables-legacy, a purge of the package cleans only the base chains.
+    /// Returns whether Panal may insert the accept rule for a chain. Excludes chains that end in an explicit drop,
+    /// and jump targets in iptables-legacy, where purging Panal's package cleans only the base chains.
     private static boolean mayHaveRule(FilterChain chain) {
         return !chain.endsInExplicitDrop()
                 && !(chain.name().isLegacy() && chain.defaultPath().size() > 1);
@@ -107,7 +115,7 @@ final class ForeignFirewalls {
         return rule.text().contains(COMMENT);
     }
 
-    /// Puts the rule where the default of each chain begins, and removes it elsewhere.
+    /// Places Panal's accept rule just before each chain's default handling, and removes the rule everywhere else.
     ///
     /// @return the chains that still drop Panal's packets
     List<BlockingChain> reconcileAcceptRules(List<FilterChain> chains, Deviations findings) {
@@ -135,7 +143,8 @@ final class ForeignFirewalls {
         return closed;
     }
 
-    /// Makes a chain have the rule once, at its place, or not at all.
+    /// Ensures that a chain contains Panal's accept rule exactly once at the right position, or not at all if
+    /// `isDesired` is false.
     private void reconcileAcceptRule(FilterChain base, FilterChain.Name name, boolean isDesired, Deviations findings)
             throws IOException {
         List<FilterChain.Rule> rules = base.rules(name.chain());
@@ -164,7 +173,8 @@ final class ForeignFirewalls {
         change.commit(netfilter);
     }
 
-    /// Whether no chain drops the packets of a family that strangers ask this host to forward.
+    /// Returns whether the host forwards arbitrary packets of an address family, because no forward chain drops by
+    /// default.
     static boolean forwardsAll(List<FilterChain> chains, Nftables.Family family) {
         return chains.stream()
                 .filter(chain -> chain.hook() == Nftables.Hook.FORWARD)
@@ -172,8 +182,8 @@ final class ForeignFirewalls {
                 .noneMatch(FilterChain::dropsByDefault);
     }
 
-    /// Sets the policy that Docker sets. Other programs add their accepts to that chain; they could not override a
-    /// drop in Panal's table.
+    /// Sets the policy of the iptables `FORWARD` chain to `DROP`, as Docker does. Other programs can add accept
+    /// rules to that chain, but could not override a drop in Panal's table.
     void dropForwarded(Nftables.Family family, Deviations findings) throws IOException {
         String program = family == Nftables.Family.IPV6 ? "ip6tables" : "iptables";
         if (findings.report("node", "policy of chain FORWARD of " + program, "ACCEPT", "DROP")) {
@@ -181,12 +191,14 @@ final class ForeignFirewalls {
         }
     }
 
+    /// Deletes Panal's rules from an iptables-legacy chain, and inserts the rule at the zero-based position, if
+    /// given.
     private void replaceLegacyRule(FilterChain.Name name, List<FilterChain.Rule> panalRules, Optional<Integer> position)
             throws IOException {
         String mark = "0x%1$x/0x%1$x".formatted(FirewallTable.MARK);
         List<String> rule =
                 List.of("-m", "mark", "--mark", mark, "-m", "comment", "--comment", COMMENT, "-j", "ACCEPT");
-        // By its text, because a number means another rule if a program has inserted one meanwhile.
+        // Delete by specification, because rule numbers shift if another program inserts a rule meanwhile.
         for (int i = 0; i < panalRules.size(); i++) {
             String _ = runLegacyIptables(name.family(), concat(List.of("-D", name.chain()), rule));
         }

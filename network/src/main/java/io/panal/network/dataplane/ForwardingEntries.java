@@ -18,17 +18,18 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// The FDB entries that lead an overlay's frames to other nodes: the bridge maps each remote endpoint's MAC to a
-/// port, and a VXLAN interface maps it to a node.
+/// Maintains the forwarding database (FDB) entries that direct an overlay's frames to other nodes. The bridge maps
+/// each remote endpoint's MAC to a port, and the VXLAN interface maps the MAC to a node.
 ///
 /// @param inside a netlink socket in the overlay's namespace
 /// @param where the overlay, as in `Deviation.where`
 record ForwardingEntries(Netlink inside, String where) {
     private static final String BRIDGE = "br0";
 
-    /// Makes the entries match in an overlay that is not encrypted.
+    /// Reconciles the FDB and neighbour entries of an unencrypted overlay with the remote endpoints.
     ///
-    /// @param peers remote endpoints and their hosts
+    /// @param tunnel the index of the VXLAN interface
+    /// @param peers the node address of each remote endpoint, by endpoint address
     void reconcile(int tunnel, Map<InetAddress, InetAddress> peers, Deviations findings) throws IOException {
         Map<String, InetAddress> hostOfMac = hostOfMac(peers);
         List<Neighbours.FdbEntry> existing = Neighbours.fdbEntries(inside).getOrDefault(tunnel, List.of());
@@ -39,10 +40,10 @@ record ForwardingEntries(Netlink inside, String where) {
         entries().reconcileNeighbours(tunnel, peers.keySet(), findings);
     }
 
-    /// Changes the entries from one set of peers to another without reading them, in an overlay that is not
-    /// encrypted.
+    /// Applies the difference between two sets of remote endpoints to an unencrypted overlay's entries, without
+    /// reading the kernel's state.
     ///
-    /// @param before the peers of the last successful match
+    /// @param before the peers of the last successful reconciliation
     void update(int tunnel, Map<InetAddress, InetAddress> before, Map<InetAddress, InetAddress> peers)
             throws IOException {
         List<NetlinkMessage> messages = new ArrayList<>();
@@ -66,12 +67,12 @@ record ForwardingEntries(Netlink inside, String where) {
         entries().send(messages);
     }
 
-    /// Makes the entries match in an encrypted overlay. Frames for most nodes go to the daemon's TAP
-    /// interface, and those for some nodes to the VXLAN interface, which uses IPsec.
+    /// Reconciles the FDB and neighbour entries of an encrypted overlay. Frames for `hosts` use the VXLAN
+    /// interface with IPsec, and all other frames use the daemon's TAP interface.
     ///
-    /// @param tap index of the TAP interface
-    /// @param direct index of the VXLAN interface, if there is one
-    /// @param hosts the nodes that the VXLAN interface leads to
+    /// @param tap the index of the TAP interface
+    /// @param direct the index of the VXLAN interface, if any
+    /// @param hosts the nodes that are reached through the VXLAN interface
     void reconcileEncrypted(
             int tap,
             OptionalInt direct,
@@ -111,6 +112,7 @@ record ForwardingEntries(Netlink inside, String where) {
         return hosts;
     }
 
+    /// Adds to `changes` the bridge FDB updates that direct exactly the desired MACs to a port.
     private static void collectPortChanges(
             int port,
             Set<String> desired,
@@ -133,6 +135,7 @@ record ForwardingEntries(Netlink inside, String where) {
                                 Neighbours.addPortEntry(port, NeighbourEntries.parseMac(mac)))));
     }
 
+    /// Adds to `changes` the VXLAN FDB updates that direct each MAC to the right node, and remove obsolete MACs.
     private static void collectTunnelChanges(
             int tunnel,
             Map<String, InetAddress> hostOfMac,

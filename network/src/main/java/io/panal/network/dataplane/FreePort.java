@@ -4,20 +4,21 @@ import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.ServerSocket;
 
-/// Finds free ports of this host, for users who ask for any port.
+/// Finds unused ports on this host, for users who publish a port without choosing the host port.
 public final class FreePort {
     private FreePort() {}
 
-    /// A port that is free at this moment. Another program may take it before the caller does.
+    /// Returns an ephemeral port that is currently unused. Another program may bind the port before the caller
+    /// does.
     ///
-    /// @param protocol `tcp` or `udp`
-    /// @return 1 to 65,535, from the kernel's range of ephemeral ports (`net.ipv4.ip_local_port_range`)
+    /// @param protocol the protocol name, `tcp` or `udp`
+    /// @return 1 to 65,535, from the kernel's `net.ipv4.ip_local_port_range`
     /// @throws IOException if no port is free
     public static int of(String protocol) throws IOException {
         return bindAndRelease(0, protocol);
     }
 
-    /// Whether a port is free at this moment.
+    /// Returns whether a `tcp` or `udp` port can currently be bound on this host.
     public static boolean isFree(int port, String protocol) {
         try {
             return bindAndRelease(port, protocol) == port;
@@ -26,6 +27,7 @@ public final class FreePort {
         }
     }
 
+    /// Binds a socket briefly and returns the bound port. Port 0 selects an ephemeral port.
     private static int bindAndRelease(int port, String protocol) throws IOException {
         if (protocol.equals("udp")) {
             try (DatagramSocket socket = new DatagramSocket(port)) {

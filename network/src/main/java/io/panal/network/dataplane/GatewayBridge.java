@@ -15,10 +15,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// The bridge `panal_gwbridge`, by which tasks without the ingress network reach the outside.
+/// Manages `panal_gwbridge`, the equivalent of `docker_gwbridge`, which gives outbound access to tasks outside the
+/// ingress network.
 ///
-/// Tasks reach the host over it, but not each other. Unless a user has chosen its subnet, it gets the first free one
-/// of the host's address pools.
+/// Over this bridge, tasks reach the host but not each other. Unless a user has chosen a subnet, the bridge gets
+/// the first free subnet of the host's address pools.
 final class GatewayBridge {
     static final String INTERFACE_ALIAS = "panal gateway";
 
@@ -27,7 +28,7 @@ final class GatewayBridge {
     private final AddressPools pools;
     private final Set<InetAddress> allocatedAddresses = new HashSet<>();
     private Optional<Cidr> address = Optional.empty();
-    /// The address that a user has chosen, if any.
+    /// The bridge address that a user has configured; empty if the subnet comes from the address pools.
     private Optional<Cidr> userDefinedAddress = Optional.empty();
     private int lastAllocatedHostNumber = 1;
 
@@ -37,16 +38,16 @@ final class GatewayBridge {
         this.device = new BridgeDevice(host, settings, new BridgeDevice.Name("node", HostTable.GATEWAY, INTERFACE_ALIAS), true);
     }
 
-    /// Reads the address of a bridge that an earlier daemon has created; changes nothing.
+    /// Reads the address of a bridge that a previous daemon created, without changing the kernel.
     void adopt() throws IOException {
         if (address.isEmpty()) {
             address = device.readIpv4Address();
         }
     }
 
-    /// Creates or repairs the bridge, or adopts an existing one.
+    /// Creates, repairs or adopts the gateway bridge.
     ///
-    /// @param avoid subnets that its own must not overlap
+    /// @param avoid the subnets that a newly selected bridge subnet must not overlap
     void reconcile(List<Cidr> avoid, Deviations findings) throws IOException {
         adopt();
         Optional<Cidr> known = address.or(() -> userDefinedAddress);
@@ -55,13 +56,13 @@ final class GatewayBridge {
         address = Optional.of(gateway);
     }
 
-    /// Creates the bridge with an address that a user has chosen. [#remove] then keeps it.
+    /// Creates the bridge with an address that a user has configured. [#remove] keeps such a bridge.
     void createUserDefined(Cidr gateway) throws IOException {
         userDefinedAddress = Optional.of(gateway);
         reconcile(List.of(), Deviations.forUpdate());
     }
 
-    /// Removes the bridge even if a user has chosen its address.
+    /// Removes the bridge even if a user has configured the address.
     void forceRemove() throws IOException {
         userDefinedAddress = Optional.empty();
         remove();
@@ -71,12 +72,14 @@ final class GatewayBridge {
         return address.isPresent();
     }
 
-    /// The bridge's own address with its subnet's prefix.
+    /// Returns the bridge's own address with the subnet's prefix length.
+    ///
+    /// @throws IllegalStateException if the bridge does not exist yet
     Cidr gatewayAddress() {
         return address.orElseThrow(() -> new IllegalStateException("the gateway bridge does not exist yet"));
     }
 
-    /// As [#gatewayAddress], but empty if the bridge does not exist.
+    /// Returns the bridge's own address with the subnet's prefix length, or empty if the bridge does not exist.
     Optional<Cidr> subnet() {
         return address;
     }
@@ -85,7 +88,9 @@ final class GatewayBridge {
         return device;
     }
 
-    /// Allocates a free address. Released addresses are used again as late as possible.
+    /// Allocates a task address in the bridge's subnet. Released addresses are reused as late as possible.
+    ///
+    /// @throws IOException if the subnet is exhausted
     Cidr allocate() throws IOException {
         Cidr gateway = gatewayAddress();
         int size = 1 << (32 - gateway.prefix());
@@ -101,7 +106,7 @@ final class GatewayBridge {
         throw new IOException("subnet %s of %s has no free address".formatted(gateway.network(), HostTable.GATEWAY));
     }
 
-    /// Reserves the address of a task that an earlier daemon has attached.
+    /// Marks as allocated the address of a task that a previous daemon attached.
     void adopt(InetAddress taken) {
         allocatedAddresses.add(taken);
         int hostBits =
@@ -113,15 +118,16 @@ final class GatewayBridge {
         allocatedAddresses.remove(taken);
     }
 
-    /// Connects a namespace to the bridge by a new veth pair.
+    /// Connects a task's namespace to the gateway bridge with a new veth pair.
     ///
-    /// @param port name of the bridge's end, at most 15 bytes
-    /// @param taskEnd name of the other end
+    /// @param port the name of the bridge end, at most 15 bytes
+    /// @param taskEnd the interface name inside the namespace
     void connect(String port, String taskEnd, InetAddress address, OpenDescriptor into) throws IOException {
         device.connect(port, Links.NamespaceLink.of(taskEnd, address), into);
     }
 
-    /// Removes the bridge, if Panal has created it and no user has chosen its address.
+    /// Releases all task addresses, and deletes the bridge unless another program created the bridge or a user
+    /// configured the address.
     void remove() throws IOException {
         allocatedAddresses.clear();
         if (userDefinedAddress.isEmpty()) {
@@ -130,6 +136,7 @@ final class GatewayBridge {
         }
     }
 
+    /// Returns the first host address of a pool subnet that overlaps neither the host's networks nor `avoid`.
     private Cidr findFreeSubnet(List<Cidr> avoid) throws IOException {
         List<Cidr> taken = HostAddresses.inUse(host);
         taken.addAll(avoid);

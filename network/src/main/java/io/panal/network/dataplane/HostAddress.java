@@ -8,15 +8,19 @@ import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.util.Optional;
 
-/// The address with which a host takes part in its swarm, and how to find the next one when it is gone.
+/// The local IP address that a node uses in the swarm, with the data needed to find a replacement if the address
+/// disappears.
 ///
-/// @param device the interface that had it at first
-/// @param isFixed whether the user has named the address, so that no other may replace it
-/// @param isStandIn whether it is on another interface. At a boot, the first one may only be late
+/// @param device the interface that originally had the address
+/// @param isFixed whether the user specified the address, which must then never be replaced
+/// @param isStandIn whether the address is a substitute on another interface; during boot, the original interface
+///     may merely be late
 public record HostAddress(String address, String device, boolean isFixed, boolean isStandIn) {
+    /// An arbitrary port for connecting a UDP socket that only looks up a route.
     private static final int ANY_PORT = 9;
 
-    /// The advertised address itself, or, if a gateway has that, the one that leads there.
+    /// Finds the local address for an advertised address: the same address, or, if a gateway has that address, the
+    /// source address of the route to the gateway.
     ///
     /// @return empty if there is no route
     public static Optional<HostAddress> forAdvertisedAddress(String advertised, boolean isFixed) throws IOException {
@@ -25,11 +29,13 @@ public record HostAddress(String address, String device, boolean isFixed, boolea
         return deviceOf(local).map(device -> new HostAddress(local, device, isFixed && isOwn, false));
     }
 
-    /// This address if the host still has it, else its successor; empty if there is none.
+    /// Returns this address if still assigned, or else a replacement, preferably on the original interface.
+    /// Returns empty if there is no replacement.
     ///
-    /// @param peer IP address of another node
+    /// @param peer the IP address of another node, used for a route lookup if the original interface is missing
     public Optional<HostAddress> current(String peer) throws IOException {
-        // The route costs one call, whereas the list has an interface for each container.
+        // Try the route first: the lookup is a single call, whereas the interface list has an entry for each
+        // container.
         boolean isThere = sourceFor(address).equals(Optional.of(address))
                 || deviceOf(address).isPresent();
         if (isFixed || (isThere && !isStandIn)) {
@@ -60,7 +66,8 @@ public record HostAddress(String address, String device, boolean isFixed, boolea
                 .map(NetworkInterface::getName);
     }
 
-    /// Sends nothing.
+    /// Returns the source address that the kernel would use for a target, without sending a packet. Returns empty
+    /// if there is no route, or the source is a keepalived address.
     private static Optional<String> sourceFor(String target) {
         try (var socket = new DatagramSocket()) {
             socket.connect(new InetSocketAddress(InetAddress.ofLiteral(target), ANY_PORT));

@@ -13,22 +13,24 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The addresses and subnets that a host uses: those of its interfaces, and the destinations of its routes.
+/// Lists the addresses and subnets that this host uses, from interface addresses and route destinations.
 public final class HostAddresses {
-    /// A router may have a route for each network of the internet.
+    /// Limits the subnets reported to the leader, because a router may have a route for every network of the
+    /// internet.
     private static final int SUBNETS_MAX = 2000;
 
     private static final int ADDRESSES_MAX = 256;
 
     private static final Set<String> IGNORED_INTERFACES = Set.of("lo", HostTable.INGRESS);
 
-    /// The kernel has no mark for them that both families share.
+    /// The virtual IPs that keepalived may assign to this host. Tracked here because the kernel has no address
+    /// marker that works for both IPv4 and IPv6.
     private static final Set<InetAddress> MOVING_ADDRESSES = ConcurrentHashMap.newKeySet();
 
     private HostAddresses() {}
 
-    /// The IPv4 subnets that this host uses outside the swarm, such as `192.168.1.0/24`. The leader avoids them for
-    /// new networks.
+    /// Returns the IPv4 subnets that this host uses outside the swarm, such as `192.168.1.0/24`. The leader avoids
+    /// these subnets for new networks.
     public static List<String> nonSwarmSubnets() throws IOException {
         try (Netlink here = Netlink.routeHere()) {
             Set<Integer> ownLinks = Links.list(here).stream()
@@ -51,8 +53,9 @@ public final class HostAddresses {
         }
     }
 
-    /// The addresses of this host's interfaces, without those that mean something else on other hosts: link-local
-    /// ones, moving ones, and those of Panal's interfaces and Docker's bridges.
+    /// Returns up to 256 addresses of this host's interfaces, sorted. Omits addresses that do not identify this
+    /// host: link-local addresses, keepalived's moving addresses, and the addresses of Panal's interfaces and
+    /// Docker's bridges.
     public static List<String> local() throws IOException {
         try (Netlink here = Netlink.routeHere()) {
             return externalAddresses(here).stream()
@@ -64,7 +67,8 @@ public final class HostAddresses {
         }
     }
 
-    /// The same with their interfaces, in the kernel's order.
+    /// Returns this host's addresses with the interface indexes, in kernel order. Like [#local], omits link-local
+    /// and moving addresses, Panal's interfaces and Docker's bridges.
     public static List<Routes.LinkAddress> externalAddresses(Netlink here) throws IOException {
         List<Routes.LinkAddress> all = Routes.addresses(here);
         Set<Integer> outer = Links.list(here).stream()
@@ -80,17 +84,18 @@ public final class HostAddresses {
                 .toList();
     }
 
-    /// Whether an address of this host stays here, so that the node may be known by it.
+    /// Returns whether a local address can identify this node, because keepalived does not move the address
+    /// between hosts.
     public static boolean isPermanent(InetAddress address) {
         return !MOVING_ADDRESSES.contains(address);
     }
 
-    /// Notes whether keepalived may put an address on this host.
+    /// Registers or unregisters an address as a virtual IP that keepalived may assign to this host.
     public static void setMoving(InetAddress address, boolean isMoving) {
         boolean _ = isMoving ? MOVING_ADDRESSES.add(address) : MOVING_ADDRESSES.remove(address);
     }
 
-    /// All addresses and route destinations, in a new list.
+    /// Returns all interface addresses and non-default route destinations of the host, in a new mutable list.
     static List<Cidr> inUse(Netlink host) throws IOException {
         List<Cidr> taken = new ArrayList<>();
         Routes.addresses(host).forEach(held -> taken.add(new Cidr(held.address(), held.prefix())));

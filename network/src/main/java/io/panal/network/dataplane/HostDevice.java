@@ -9,10 +9,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/// An interface that must be up, with its addresses and the routes to their subnets.
+/// The desired state of a network interface: up, with the given addresses and the routes to the subnets.
 ///
-/// @param where its owner, as in `Deviation.where`
-/// @param onLink further IPv4 subnets, which it reaches directly from its first address
+/// @param where the interface's owner, as in `Deviation.where`
+/// @param onLink the additional IPv4 subnets that are reached directly, from the first address
 record HostDevice(String where, String name, List<Cidr> addresses, List<Cidr> onLink) {
     static final String MISSING = "missing";
 
@@ -25,7 +25,7 @@ record HostDevice(String where, String name, List<Cidr> addresses, List<Cidr> on
         this(where, name, addresses, List.of());
     }
 
-    /// The addresses and IPv4 routes of a namespace.
+    /// A snapshot of the addresses and IPv4 routes in a network namespace.
     record KernelState(List<Routes.LinkAddress> addresses, List<Routes.Destination> routes) {
         static KernelState of(Netlink route) throws IOException {
             return new KernelState(Routes.addresses(route), Routes.destinations(route));
@@ -41,9 +41,9 @@ record HostDevice(String where, String name, List<Cidr> addresses, List<Cidr> on
         }
     }
 
-    /// Configures the interface.
+    /// Brings the interface up, and adds missing addresses and routes.
     ///
-    /// @return the interface; empty if it does not exist
+    /// @return the interface; empty if the interface does not exist
     Optional<Links.Link> reconcile(Netlink route, KernelState existing, Deviations findings) throws IOException {
         Optional<Links.Link> found = Links.find(route, name);
         if (found.isEmpty()) {
@@ -73,7 +73,8 @@ record HostDevice(String where, String name, List<Cidr> addresses, List<Cidr> on
         return found;
     }
 
-    /// The kernel adds the route together with the address, so only a route that was removed later is missing.
+    /// Restores the subnet route of an IPv4 address. The kernel adds the route together with the address, so the
+    /// route is missing only if deleted later.
     private void reconcileRoute(Netlink route, Links.Link link, Cidr address, KernelState existing, Deviations findings)
             throws IOException {
         if (address.isIpv6() || address.prefix() >= 31) {

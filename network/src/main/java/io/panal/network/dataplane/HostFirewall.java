@@ -26,9 +26,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Decides what must pass this host's firewalls, and keeps them open for it if the administrator permits that.
+/// Computes the traffic that must pass this host's firewalls, and keeps the firewalls open for that traffic if the
+/// administrator permits.
 ///
-/// Callers other than of [#problems] and [#isOpenRouter] hold the data plane's lock. See `docs/decisions/firewalls.md`.
+/// Callers must hold the data plane's lock, except for [#problems] and [#isOpenRouter]. See
+/// `docs/decisions/firewalls.md`.
 final class HostFirewall {
     private static final System.Logger LOG = System.getLogger(Dataplane.class.getName());
 
@@ -40,29 +42,32 @@ final class HostFirewall {
     private final Firewalld firewalld;
     private final Map<Purpose, Integer> listenerPorts = new EnumMap<>(Purpose.class);
     private SavedState savedState;
-    /// The addresses of [SavedState#nodes].
+    /// The parsed addresses of the swarm's nodes, from [SavedState#nodes].
     private Set<InetAddress> nodes;
-    /// Whether a leader has told this daemon who the nodes are.
+    /// Records whether this daemon has received the list of nodes from a leader.
     private boolean hasOrders;
 
     private List<String> dockerBridges = List.of();
-    /// What [#familiesToRestrict] was at the last repair.
+    /// The address families whose forwarding had to be restricted at the last repair; see [#familiesToRestrict].
     private List<Nftables.Family> restrictedFamilies = List.of();
 
     private volatile boolean isOpenRouter;
+    /// Records whether the permission to change other programs' firewalls existed at the last repair.
     private boolean isPermitted;
     private boolean hasFirewalld;
+    /// Records whether the firewalls have been inspected since this daemon started.
     private boolean isExamined;
     private boolean isClosed;
     private List<ForeignFirewalls.BlockingChain> blockingChains = List.of();
     private Optional<String> failure = Optional.empty();
     private volatile List<String> problems = List.of();
 
-    /// What the next daemon must know before it has orders. Its file disappears with a reboot, as the overlays do.
+    /// The firewall inputs that are saved, so that a restarted daemon can keep the firewall open until the
+    /// leader's first orders. The file disappears at reboot, as the overlays do.
     ///
-    /// @param tunnels UDP port of VXLAN; empty outside a swarm
-    /// @param relayed published ports whose clients connect to a socket of the daemon
-    /// @param direct see [FirewallOpenings#direct]
+    /// @param tunnels the VXLAN UDP port; empty outside a swarm
+    /// @param relayed the published ports whose clients connect to a socket of the daemon
+    /// @param direct the bridges whose containers are directly reachable; see [FirewallOpenings#direct]
     record SavedState(
             List<String> nodes,
             Optional<Integer> tunnels,
@@ -72,7 +77,7 @@ final class HostFirewall {
         static final SavedState NOTHING = new SavedState(List.of(), Optional.empty(), List.of(), List.of(), List.of());
     }
 
-    /// Changes nothing yet.
+    /// Loads the state that the previous daemon saved, without changing any firewall.
     HostFirewall(Dataplane.Environment environment, Netlink route, Netlink netfilter, KernelSettings settings) throws IOException {
         this.environment = environment;
         this.route = route;
@@ -93,7 +98,8 @@ final class HostFirewall {
         }
     }
 
-    /// Leaves out what is no address, because each node reports its own.
+    /// Parses node addresses, skipping invalid and wildcard values, because the addresses are self-reported by the
+    /// nodes.
     private static Set<InetAddress> parseAddresses(List<String> texts) {
         return Set.copyOf(texts.stream().flatMap(HostFirewall::parseAddress).toList());
     }
@@ -106,7 +112,9 @@ final class HostFirewall {
         }
     }
 
-    /// @param state empty if this node has left its swarm
+    /// Updates the firewall with the node addresses and the VXLAN port from the leader.
+    ///
+    /// @param state the desired network state; empty if this node has left the swarm
     void onOrders(Optional<NetworkState> state) throws IOException {
         hasOrders = state.isPresent();
         List<String> addresses = state.map(NetworkState::trustedNodeAddresses).orElse(List.of());
@@ -117,6 +125,8 @@ final class HostFirewall {
                 addresses, state.map(NetworkState::dataPathPort), savedState.devices(), savedState.relayed(), savedState.direct()));
     }
 
+    /// Updates the firewall with the interfaces whose traffic is forwarded, the directly reachable bridges, and
+    /// the ports that the daemon relays.
     void setForwarding(List<String> devices, List<String> direct, List<HostPortKey> relayed) throws IOException {
         saveAndApply(new SavedState(savedState.nodes(), savedState.tunnels(), devices, relayed, direct));
     }
@@ -132,11 +142,13 @@ final class HostFirewall {
         update();
     }
 
+    /// Opens the firewall for a listener of the daemon, or withdraws the opening if `port` is empty.
     void setListenerPort(Purpose purpose, Optional<Integer> port) {
         port.ifPresentOrElse(number -> listenerPorts.put(purpose, number), () -> listenerPorts.remove(purpose));
         update();
     }
 
+    /// Computes the traffic that the firewalls must allow, from the saved state and the daemon's listeners.
     private FirewallOpenings desiredOpenings() {
         List<HostPortKey> forNodes = new ArrayList<>();
         savedState.tunnels().ifPresent(port -> {
@@ -148,7 +160,7 @@ final class HostFirewall {
         Set<HostPortKey> forAll = new HashSet<>(savedState.relayed());
         Stream.of(Purpose.INVITATION, Purpose.USERS, Purpose.HTTP, Purpose.HTTPS)
                 .forEach(purpose -> listenerPort(purpose).ifPresent(forAll::add));
-        // Managers that wait for a leader to name the nodes could not elect one.
+        // Open to all until the nodes are known: the list comes from a leader, and the election needs this port.
         if (!hasOrders || listenerPorts.containsKey(Purpose.INVITATION)) {
             listenerPort(Purpose.MANAGER).ifPresent(forAll::add);
         }
@@ -160,7 +172,8 @@ final class HostFirewall {
         return Optional.ofNullable(listenerPorts.get(purpose)).map(port -> new HostPortKey(Protocol.TCP, port, ""));
     }
 
-    /// Follows a change of what is wanted.
+    /// Rewrites Panal's firewall table after the desired state has changed. Runs a full repair the first time, and
+    /// whenever the forwarding restrictions have changed.
     private void update() {
         attempt(() -> {
             if (!isExamined || !restrictedFamilies.equals(familiesToRestrict())) {
@@ -170,7 +183,8 @@ final class HostFirewall {
         });
     }
 
-    /// Repairs what other programs have changed, and repeats what has failed.
+    /// Repairs the firewall rules if another program has changed a table, the permission or IP forwarding has
+    /// changed, or the last attempt failed.
     void check() {
         attempt(() -> {
             boolean hasFailed = failure.isPresent() || blockingChains.stream().anyMatch(ForeignFirewalls.BlockingChain::hasFailed);
@@ -183,11 +197,15 @@ final class HostFirewall {
         });
     }
 
+    /// A change to the firewall rules, whose failure is reported as a problem instead of being thrown.
     @FunctionalInterface
     private interface FirewallUpdate {
+        /// Applies the change to the host's firewall rules.
         void run() throws IOException;
     }
 
+    /// Runs a firewall update, schedules any change to firewalld, and refreshes the problem messages. Does nothing
+    /// after [#close].
     private void attempt(FirewallUpdate step) {
         if (isClosed) {
             return;
@@ -203,6 +221,7 @@ final class HostFirewall {
         refreshProblems();
     }
 
+    /// Passes the desired state to [Firewalld], and returns whether firewalld needs an update.
     private boolean updateFirewalldTarget() {
         return firewalld.setDesired(hasFirewalld && isPermitted ? Optional.of(desiredOpenings()) : Optional.empty());
     }
@@ -217,7 +236,8 @@ final class HostFirewall {
         }
     }
 
-    /// Compares Panal's table and its rules in other chains with what is wanted.
+    /// Compares Panal's firewall table, and Panal's rules in other programs' chains, with the desired state.
+    /// Repairs the differences if `findings` allows repairs.
     void examine(Deviations findings) throws IOException {
         isExamined = true;
         boolean mayChange = Files.exists(environment.permission());
@@ -258,7 +278,8 @@ final class HostFirewall {
         refreshProblems();
     }
 
-    /// The families that this host forwards only because a daemon has switched that on.
+    /// Returns the address families that this host forwards only because Panal enabled forwarding. Returns none if
+    /// the host may act as a router.
     private List<Nftables.Family> familiesToRestrict() throws IOException {
         Set<String> changed = environment.mayRoute() ? Set.of() : settings.modifiedNames();
         return Stream.of(Nftables.Family.IPV4, Nftables.Family.IPV6)
@@ -268,7 +289,8 @@ final class HostFirewall {
                 .toList();
     }
 
-    /// Keeps this host from becoming a router for strangers.
+    /// Sets the `FORWARD` policy to `DROP` where needed and permitted, so that this host does not route for
+    /// untrusted hosts.
     ///
     /// @return whether a chain may have changed
     private boolean restrictForwarding(List<FilterChain> chains, boolean mayChange, Deviations findings) throws IOException {
@@ -289,7 +311,8 @@ final class HostFirewall {
         return true;
     }
 
-    /// Whether the host forwards strangers' packets because of Panal, which lacks the permission to end that.
+    /// Returns whether the host forwards untrusted hosts' packets, because Panal enabled forwarding but lacks the
+    /// permission to restrict forwarding.
     boolean isOpenRouter() {
         return isOpenRouter;
     }
@@ -298,13 +321,15 @@ final class HostFirewall {
         return chain.name().table().equals(Firewalld.TABLE);
     }
 
-    /// firewalld with what is wanted of it now. It is slow, so callers examine it without the lock.
+    /// Returns the firewalld adapter, updated with the current desired state. firewalld is slow, so callers run
+    /// the comparison outside the data plane's lock.
     Firewalld firewalld() {
         boolean _ = updateFirewalldTarget();
         return firewalld;
     }
 
-    /// A sentence for each kind of traffic that a firewall drops, with what to do. Needs no lock.
+    /// Returns a message with a remedy for each kind of traffic that a firewall drops, and for failed updates.
+    /// Needs no lock.
     List<String> problems() {
         return Stream.concat(
                         problems.stream(), firewalld.failure().map("could not change firewalld: "::concat).stream())
@@ -335,7 +360,7 @@ final class HostFirewall {
                 .toList();
     }
 
-    /// The kernel and firewalld keep their rules.
+    /// Stops all further firewall updates. The rules stay in the kernel and in firewalld.
     void close() {
         isClosed = true;
         boolean _ = firewalld.setDesired(Optional.empty());

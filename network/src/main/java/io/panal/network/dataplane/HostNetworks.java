@@ -15,10 +15,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// The networks that exist only on this host, whether it is in a swarm or not: bridge, macvlan and ipvlan networks,
-/// and the gateway bridge. Safe for concurrent use.
+/// Manages the networks that exist only on this host, with or without a swarm: bridge, macvlan and ipvlan
+/// networks, and the gateway bridge. Thread-safe.
 public final class HostNetworks {
-    /// The name of the gateway bridge's interface.
+    /// The interface name of the gateway bridge, Panal's equivalent of `docker_gwbridge`.
     public static final String GATEWAY_DEVICE = HostTable.GATEWAY;
 
     private final Dataplane dataplane;
@@ -33,10 +33,11 @@ public final class HostNetworks {
         this.attachments = attachments;
     }
 
-    /// Creates the wanted bridge networks, and removes others. All containers must have left a network before.
+    /// Creates the desired bridge networks, and removes all others. A network must have no containers left when
+    /// removed.
     ///
-    /// @return a sentence for operators about each problem; a failed network is tried again when a container needs
-    ///     it
+    /// @return a message for operators about each problem; a failed network is retried when a container needs the
+    ///     network
     public List<String> reconcileBridges(List<BridgeNetwork> desired) throws IOException {
         try (var _ = dataplane.lock()) {
             List<String> found = new ArrayList<>();
@@ -53,7 +54,10 @@ public final class HostNetworks {
         }
     }
 
-    /// As [#reconcileBridges], for macvlan and ipvlan networks.
+    /// Creates the parent interfaces of the desired macvlan and ipvlan networks, and removes obsolete parents that
+    /// Panal created.
+    ///
+    /// @return a message for operators about each problem, as in [#reconcileBridges]
     public List<String> reconcileParents(List<ParentNetwork> desired) throws IOException {
         try (var _ = dataplane.lock()) {
             List<String> found = new ArrayList<>();
@@ -67,9 +71,9 @@ public final class HostNetworks {
         }
     }
 
-    /// Creates or repairs one of the wanted networks.
+    /// Creates or repairs the bridge or parent interface of a desired network.
     ///
-    /// @throws IOException if that fails; the message is for users
+    /// @throws IOException if the network is unknown or the setup fails; the message is for users
     public void ensureNetwork(String networkId) throws IOException {
         try (var _ = dataplane.lock()) {
             if (devices.parents().find(networkId).isPresent()) {
@@ -80,7 +84,7 @@ public final class HostNetworks {
         }
     }
 
-    /// The gateway bridge's own address with its subnet's prefix; empty if the bridge does not exist.
+    /// Returns the gateway bridge's address with the prefix length, or empty if the bridge does not exist.
     public Optional<Cidr> gatewayAddress() throws IOException {
         try (var _ = dataplane.lock()) {
             devices.gateway().adopt();
@@ -88,16 +92,16 @@ public final class HostNetworks {
         }
     }
 
-    /// Creates the gateway bridge with an address that a user has chosen. It then exists even without a swarm.
+    /// Creates the gateway bridge with a user-defined address. Such a bridge exists even without a swarm.
     public void createGateway(Cidr gateway) throws IOException {
         try (var _ = dataplane.lock()) {
             devices.gateway().createUserDefined(gateway);
         }
     }
 
-    /// Removes the gateway bridge, also one that a user has chosen.
+    /// Removes the gateway bridge, even if user-defined.
     ///
-    /// @return false if the swarm or a container needs it; it then remains
+    /// @return false if the bridge remains because the swarm or a container needs the bridge
     public boolean removeGateway() throws IOException {
         try (var _ = dataplane.lock()) {
             boolean isUnused = attachments.state().isEmpty() && attachments.isGatewayUnused();
@@ -108,9 +112,8 @@ public final class HostNetworks {
         }
     }
 
-    /// The IPv4 addresses of Docker's bridges on this host with their subnets' prefixes, by interface. A bridge
-    /// that
-    /// a user has named cannot be told from others.
+    /// Returns the IPv4 address and prefix length of each Docker bridge on this host, by interface name. Bridges
+    /// with custom names cannot be recognized.
     public Map<String, Cidr> dockerBridges() throws IOException {
         try (var _ = dataplane.lock()) {
             Map<String, Cidr> bridges = new TreeMap<>();
@@ -123,26 +126,28 @@ public final class HostNetworks {
         }
     }
 
-    /// Whether dockerd gives this name to a bridge of its own.
+    /// Returns whether an interface name follows dockerd's naming of bridges: `docker0`, `docker_gwbridge` or
+    /// `br-ID`.
     public static boolean isDockerBridgeName(String device) {
         return device.matches("docker0|docker_gwbridge|br-[0-9a-f]{12}");
     }
 
-    /// Whether this host has an interface with this name.
+    /// Returns whether the host's namespace has a network interface with this name.
     public boolean hasInterface(String device) throws IOException {
         try (var _ = dataplane.lock()) {
             return Links.find(route, device).isPresent();
         }
     }
 
-    /// Whether a bridge with this name exists or can be created.
+    /// Returns whether an interface name is usable for a bridge network: the name is free or already belongs to a
+    /// bridge.
     public boolean isUsable(String device) throws IOException {
         try (var _ = dataplane.lock()) {
             return devices.bridges().isUsable(device);
         }
     }
 
-    /// This host's own addresses, and the destinations of its routes.
+    /// Returns the address ranges that this host already uses: interface addresses and route destinations.
     public List<Cidr> inUse() throws IOException {
         try (var _ = dataplane.lock()) {
             return HostAddresses.inUse(route);

@@ -12,13 +12,17 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Checks what the connections of all tasks need of their host: name servers, and room in the kernel's table.
+/// Checks the host resources on which all tasks' connections depend: the upstream DNS servers, and free space in
+/// the conntrack table.
 public record HostProbes(UpstreamWatch names) {
-    /// Does not wait.
+    /// Returns the current warnings about the DNS servers and the conntrack table, without blocking.
     public Stream<Condition> check() {
         return Stream.concat(names.check().stream(), checkConntrackUsage(Path.of("/proc/sys/net/netfilter")).stream());
     }
 
+    /// Returns a warning if the conntrack table is at least 90% full.
+    ///
+    /// @param settings the directory with the netfilter sysctls
     static Optional<Condition> checkConntrackUsage(Path settings) {
         long count = readSysctl(settings.resolve("nf_conntrack_count"));
         long most = readSysctl(settings.resolve("nf_conntrack_max"));
@@ -31,7 +35,8 @@ public record HostProbes(UpstreamWatch names) {
                 .withSubject("connections"));
     }
 
-    /// The kernel gives a setting only to the first read.
+    /// Reads a numeric sysctl, or returns 0 if the kernel module is not loaded. Uses a single read, because the
+    /// kernel returns the value only to the first read.
     private static long readSysctl(Path file) {
         try (InputStream in = new FileInputStream(file.toFile())) {
             byte[] text = new byte[32];

@@ -19,18 +19,19 @@ import java.net.Inet4Address;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The rules of the host's table, except the elements of its maps. Start at [#add].
+/// Generates the chains and rules of the host's nf_tables table, except the elements of the maps. Start at [#add].
 final class HostRules {
     private static final int IPV4_SOURCE_OFFSET = 12;
     static final int IPV4_DESTINATION_OFFSET = 16;
     private static final int IPV6_SOURCE_OFFSET = 8;
     static final int IPV6_DESTINATION_OFFSET = 24;
-    /// Docker's swarm redirects a port at priority -100 even if it could not open it; the later rule would win.
+    /// The hook priority of Panal's DNAT chains, just ahead of iptables. Docker Swarm redirects a port at
+    /// priority -100 even after failing to bind the port, and at equal priority the later rule would win.
     private static final int DNAT_PRIORITY = -101;
 
     private HostRules() {}
 
-    /// Adds all sets, maps and chains to an empty table.
+    /// Adds all sets, maps and chains for published ports, NAT and filtering to an empty host table.
     static void add(Nftables table, HostTable.RuleInputs inputs) {
         table.chain("arriving", "nat", Nftables.Hook.PREROUTING, DNAT_PRIORITY);
         table.chain("own", "nat", Nftables.Hook.OUTPUT, DNAT_PRIORITY);
@@ -73,7 +74,8 @@ final class HostRules {
         }
     }
 
-    /// Redirects connections to published ports. A port on one address works only while this host has the address.
+    /// Adds the rules that redirect connections to published ports, and reject connections to ports without tasks.
+    /// A port published on a single address works only while this host has that address.
     private static void addPublishing(Nftables table, PortScope scope, boolean ipv6) {
         Expression[] publish = all(toThisHost(), scope.portKey(), group(Expression.dispatch(scope.publishedMapName(), FIRST)));
         for (String chain : List.of("arriving", "own")) {
@@ -93,7 +95,7 @@ final class HostRules {
         table.rule("own", all(closedHere, group(Expression.portUnreachable())));
     }
 
-    /// The source is an IPv6 address that the kernel forwards: neither `::1` nor link-local.
+    /// Matches IPv6 packets whose source address the kernel can forward: neither `::1` nor link-local.
     private static Expression[] fromRoutableIpv6() {
         Cidr linkLocal = Cidr.of("fe80::/10");
         return all(
@@ -105,8 +107,8 @@ final class HostRules {
                         Expression.notEqual(FIRST, linkLocal.address().getAddress())));
     }
 
-    /// Chooses the source address of redirected connections. It remains the client's own,
-    /// except for clients on this host.
+    /// Adds the source NAT rules for connections to published ports. The client's address is preserved, except for
+    /// clients on this host.
     private static void addMeshSource(Nftables table, HostTable.RuleInputs inputs) {
         addLocalClients(table, inputs);
         table.chain("entering", "nat", Nftables.Hook.POSTROUTING, 95);
@@ -122,8 +124,8 @@ final class HostRules {
         }
     }
 
-    /// Containers and programs of this host connect with this host's address, because their own are unknown
-    /// elsewhere.
+    /// Adds the chain that rewrites the source address of local containers and programs to the host's address,
+    /// because the original addresses are not routable from other nodes.
     private static void addLocalClients(Nftables table, HostTable.RuleInputs inputs) {
         table.chain("local_clients");
         for (String device : inputs.networks().devices()) {
@@ -144,8 +146,9 @@ final class HostRules {
         table.rule("local_clients", all(outgoing(true, HostTable.INGRESS), group(Expression.masquerade())));
     }
 
-    /// Marks replies to clients outside the overlay whose addresses are in the ingress network's subnet, so that
-    /// they take the route of [ReturnRoutes]. Replies to tasks have a destination on this node at this hook.
+    /// Marks replies to external clients whose addresses overlap the ingress subnet, so that the replies take the
+    /// route of [ReturnRoutes]. Replies to tasks are unaffected: at this hook, the destination of such a reply is
+    /// this node.
     private static void addReturnMark(Nftables table, Cidr ingress) {
         table.rule(
                 "returning",
@@ -208,8 +211,8 @@ final class HostRules {
         }
     }
 
-    /// Excludes VXLAN packets from connection tracking. Otherwise each connection in an overlay would need a second
-    /// conntrack entry on both nodes.
+    /// Exempts VXLAN packets from conntrack. Otherwise each overlay connection would need a second conntrack entry
+    /// on both nodes.
     private static void addTunnelExceptions(Nftables table, int port) {
         Expression[] tunnelled = all(
                 Expression.isProtocol(Protocol.UDP),
@@ -222,6 +225,7 @@ final class HostRules {
         table.rule("tunnelling", all(tunnelled, group(Expression.noTrack())));
     }
 
+    /// Returns the expressions that drop new connections that did not arrive through a published port.
     static Expression[] dropUnpublished() {
         return all(
                 hasBits(Expression.Connection.STATUS, Expression.STATUS_DESTINATION_CHANGED, false),
@@ -233,13 +237,15 @@ final class HostRules {
         return loopbackAddress(12);
     }
 
-    /// By address instead of interface: with br_netfilter, packets between ports of a bridge have no incoming
-    /// interface.
+    /// Matches packets whose source address is in a subnet. Used instead of an interface match, because with
+    /// br_netfilter, packets between bridge ports have no incoming interface.
     private static Expression[] fromSubnet(Cidr subnet) {
         return inSubnet(subnet.isIpv6() ? IPV6_SOURCE_OFFSET : IPV4_SOURCE_OFFSET, subnet);
     }
 
-    /// @param offset the offset of the address in the IP header
+    /// Matches packets whose source or destination address is in a subnet.
+    ///
+    /// @param offset the byte offset of the address in the IP header
     private static Expression[] inSubnet(int offset, Cidr subnet) {
         return all(
                 isFamily(subnet.isIpv6() ? Expression.FAMILY_IPV6 : Expression.FAMILY_IPV4),
@@ -249,6 +255,7 @@ final class HostRules {
                         Expression.equal(FIRST, subnet.network().address().getAddress())));
     }
 
+    /// Matches packets whose address at the given IPv4 header offset is in `127.0.0.0/8`.
     private static Expression[] loopbackAddress(int offset) {
         return all(
                 isFamily(Expression.FAMILY_IPV4),

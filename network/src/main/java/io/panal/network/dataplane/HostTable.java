@@ -34,14 +34,18 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// The host's nf_tables table `inet panal`: published ports, the containers' access to the outside, and filters.
+/// Maintains the host's nf_tables table `inet panal`, which implements published ports, outbound NAT for
+/// containers, and filters.
 ///
-/// The rules of [HostRules] change only with [RuleInputs]; each published port is an element of a map of its
-/// [PortScope], and leads to a chain that balances its tasks. A new daemon replaces the whole table in one
-/// transaction. Existing connections continue, because the kernel translates addresses only by a connection's first
-/// packet.
+/// The rules of [HostRules] change only with [RuleInputs]. Each published port is an element in a map of the
+/// port's [PortScope], and points to a chain that load-balances over the tasks.
+///
+/// A restarted daemon replaces the whole table in a single transaction. Existing connections continue, because the
+/// kernel decides on NAT only at a connection's first packet.
 final class HostTable {
+    /// The name of the host's interface in the ingress network.
     static final String INGRESS = "panal_ingress";
+    /// The interface name of the gateway bridge.
     static final String GATEWAY = "panal_gwbridge";
     private static final String TABLE = "panal";
     static final TableCheck.Table TABLE_ID = new TableCheck.Table(Nftables.Family.INET, TABLE);
@@ -49,6 +53,7 @@ final class HostTable {
     private final Netlink netlink;
     private final Set<String> chains = new HashSet<>();
     private Map<HostPortKey, List<Target>> writtenPorts = new TreeMap<>();
+    /// The inputs of the rules that are in the kernel; empty if the whole table must be rewritten.
     private Optional<RuleInputs> writtenInputs = Optional.empty();
     private boolean isRemoved;
 
@@ -56,11 +61,11 @@ final class HostTable {
         this.netlink = netlink;
     }
 
-    /// A task's address and port.
+    /// A task's address and port, as a backend of a published port.
     ///
-    /// @param address IPv4; IPv6 for a task that has no other. IPv4 clients then connect to the socket of
-    ///     [PortReservations]
-    /// @param ipv6 the task's address for IPv6 clients. Without one they connect to that socket, too
+    /// @param address the IPv4 address, or the IPv6 address of an IPv6-only task, whose IPv4 clients are relayed
+    ///     by [PortReservations]
+    /// @param ipv6 the address for IPv6 clients; if empty, these clients are relayed too
     record Target(InetAddress address, int port, Optional<InetAddress> ipv6) {
         boolean isIpv6Only() {
             return address instanceof Inet6Address;
@@ -71,13 +76,13 @@ final class HostTable {
         }
     }
 
-    /// What the rules depend on, apart from the published ports.
+    /// The values, other than published ports, from which the host table's rules are generated.
     ///
-    /// @param address source address for clients on this node
-    /// @param ingress the ingress network's IPv4 subnets, if this node is part of it
-    /// @param networks the networks of this host
+    /// @param address the source NAT address for clients on this node
+    /// @param ingress the ingress network's IPv4 subnets, if this node is attached
+    /// @param networks the host-local networks
     /// @param ipv6 whether the kernel redirects IPv6 connections
-    /// @param tunnels UDP port of VXLAN, if there are overlays
+    /// @param tunnels the VXLAN UDP port, if there are overlays
     record RuleInputs(
             InetAddress address,
             List<Cidr> ingress,
@@ -85,9 +90,9 @@ final class HostTable {
             boolean ipv6,
             Optional<Integer> tunnels) {}
 
-    /// The networks of containers in the host's namespace.
+    /// The container networks that have a bridge in the host's namespace.
     ///
-    /// @param gateway the gateway bridge's address and prefix, if it exists
+    /// @param gateway the gateway bridge's address and prefix length; empty without a gateway bridge
     record ContainerNetworks(Optional<Cidr> gateway, List<BridgeNetwork> bridges, RoutedPorts routed) {
         ContainerNetworks {
             bridges = List.copyOf(bridges);
@@ -97,7 +102,7 @@ final class HostTable {
             return gateway.isEmpty() && bridges.isEmpty();
         }
 
-        /// The interfaces of all bridges, including the gateway bridge.
+        /// Returns the interface names of all bridges, including the gateway bridge.
         List<String> devices() {
             return Stream.concat(
                             gateway.map(_ -> GATEWAY).stream(), bridges.stream().map(BridgeNetwork::device))
@@ -112,10 +117,10 @@ final class HostTable {
         }
     }
 
-    /// Makes the table match in one transaction.
+    /// Updates the rules and published ports of the kernel's table in a single transaction.
     ///
     /// @param ports the tasks behind each port; an empty list rejects connections
-    /// @return the ports that lead to a task now and did not before
+    /// @return the ports that now have a task and previously had none
     Set<HostPortKey> reconcile(RuleInputs inputs, Map<HostPortKey, List<Target>> ports) throws IOException {
         Nftables change = new Nftables(Nftables.Family.INET, TABLE);
         Set<String> newChains = new HashSet<>();
@@ -155,7 +160,8 @@ final class HostTable {
         return opened;
     }
 
-    /// The difference between the kernel's table and what this object wrote last.
+    /// Describes how the kernel's table differs from the last written content, or returns empty if there is no
+    /// difference.
     Optional<String> difference(TableCheck check) throws IOException {
         if (isRemoved) {
             return existsInKernel() ? Optional.of("left over") : Optional.empty();
@@ -167,7 +173,7 @@ final class HostTable {
                 : check.difference(netlink, TABLE_ID, other -> new HostTable(other).reconcile(lastEntry.get(), ports));
     }
 
-    /// The addresses and ports of all targets.
+    /// Returns the socket addresses of all tasks behind the published ports, as last written.
     Set<InetSocketAddress> backendAddresses() {
         return writtenPorts.values().stream()
                 .flatMap(List::stream)
@@ -180,13 +186,15 @@ final class HostTable {
         return TableContent.read(netlink, TABLE_ID.family(), TABLE).isPresent();
     }
 
-    /// Makes the next match write the whole table, and the next removal look for one.
+    /// Discards the cached table state, so that the next [#reconcile] rewrites the whole table, and the next
+    /// [#remove] queries the kernel.
     void invalidate() {
         writtenInputs = Optional.empty();
         isRemoved = false;
     }
 
-    /// Removes the table, also one that this object has not written, such as a saved copy that was loaded at boot.
+    /// Deletes the table from the kernel, even a table that this daemon did not write, such as a saved copy loaded
+    /// at boot.
     void remove() throws IOException {
         if (!isRemoved && existsInKernel()) {
             new Nftables(Nftables.Family.INET, TABLE).removeTable().commit(netlink);
@@ -210,7 +218,7 @@ final class HostTable {
                         IntStream.range(0, slots.size()).mapToObj(key::slotKey).toList()));
     }
 
-    /// The existing chains, and whether they need rules for IPv6.
+    /// The names of the load-balancing chains that already exist, and whether new chains need IPv6 rules.
     private record Chains(Set<String> names, boolean ipv6) {}
 
     private static void publish(Nftables change, HostPortKey key, List<Target> targets, Chains chains) {
@@ -236,7 +244,7 @@ final class HostTable {
         change.goTo(scope.publishedMapName(), key.mapKey(), chain);
     }
 
-    /// The elements for a port's targets, by map.
+    /// Returns the map elements that assign a port's load-balancing slots to targets, by map name.
     private static Map<String, List<Nftables.Element>> slotsByMap(HostPortKey key, List<Target> targets) {
         PortScope scope = PortScope.of(key);
         Map<String, List<Nftables.Element>> slots = new TreeMap<>();
@@ -249,7 +257,8 @@ final class HostTable {
         return slots;
     }
 
-    /// As many slots as there are targets; slots of targets without an address of the family lead to the others.
+    /// Returns a load-balancing map element per target, for a single address family. The slots of targets that
+    /// lack an address in the family point to the other targets.
     private static List<Nftables.Element> slots(
             HostPortKey key, List<Target> targets, Function<Target, Optional<InetAddress>> family) {
         List<byte[]> able = targets.stream()
@@ -263,6 +272,7 @@ final class HostTable {
                         .toList();
     }
 
+    /// Returns the rule that distributes IPv4 connections round-robin over a port's slots by DNAT.
     private static Expression[] balance4(PortScope scope, Protocol protocol, int slots) {
         return all(
                 isFamily(Expression.FAMILY_IPV4),
@@ -272,6 +282,7 @@ final class HostTable {
                         Expression.newDestination(Expression.FAMILY_IPV4, FIRST, SECOND)));
     }
 
+    /// Returns the rule that distributes IPv6 connections round-robin over a port's slots by DNAT.
     private static Expression[] balance6(PortScope scope, Protocol protocol, int slots) {
         return all(
                 isFamily(Expression.FAMILY_IPV6),

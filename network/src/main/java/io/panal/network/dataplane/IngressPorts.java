@@ -21,9 +21,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// The ports on which a task takes connections from the ingress network: a table in its namespace.
+/// Maintains the nf_tables table in a task's namespace that restricts the ports reachable from the ingress
+/// network.
 ///
-/// Others are dropped, not refused: another node may learn of a new port first, and TCP tries again.
+/// Packets to other ports are dropped rather than rejected, because another node may start using a new port first,
+/// and TCP retries.
 final class IngressPorts {
     private static final TableCheck.Table TABLE = new TableCheck.Table(Nftables.Family.INET, "panal_ports");
     private static final int PRIORITY_BEFORE_DNAT = -110;
@@ -60,7 +62,10 @@ final class IngressPorts {
         rules.rule("arriving", Expression.drop());
     }
 
-    /// @param servicePorts the ports to which nodes send the connections of the task's service
+    /// Opens the target ports of the task's service and of the task's host-mode ports, and closes the rest. A task
+    /// that is no longer a backend keeps the previous ports open.
+    ///
+    /// @param servicePorts the ports to which nodes send the service's connections
     void reconcile(Set<HostPortKey> servicePorts, OverlayNetwork ingress, Deviations findings) throws IOException {
         Set<HostPortKey> desired = new HashSet<>(servicePorts);
         plan.task()
@@ -80,6 +85,7 @@ final class IngressPorts {
         table.reconcile(members, plan.owner(), findings);
     }
 
+    /// Returns whether this task is a load-balancing backend of any service in the ingress network.
     private boolean isBackend(OverlayNetwork ingress) {
         String taskAddress = Cidr.formatAddress(endpoint.address().address());
         return ingress.services().stream()

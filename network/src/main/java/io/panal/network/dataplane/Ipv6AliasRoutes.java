@@ -19,16 +19,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Configures the host's interfaces for [IPv6 aliases][Ipv6Aliases]: `panal_ingress` leads to those of all tasks in the
-/// ingress network, and `panal_gwbridge` to those of local tasks with host ports.
+/// Makes tasks' [IPv6 aliases][Ipv6Aliases] reachable from the host: through `panal_ingress` for all tasks in the
+/// ingress network, and through `panal_gwbridge` for local tasks with host ports.
 final class Ipv6AliasRoutes {
     private final Netlink host;
     private final KernelSettings settings;
     private final Ipv6Forwarding forwarding;
-    /// The configured neighbour entries by interface.
+    /// The alias addresses that have neighbour entries, by interface name.
     private final Map<String, Set<InetAddress>> configuredNeighbours = new HashMap<>();
 
-    /// The subnets that have routes, by the interface's index.
+    /// The ingress subnets whose alias routes have been added, by interface index.
     private Map<Integer, List<Cidr>> routedSubnets = Map.of();
 
     Ipv6AliasRoutes(Netlink host, KernelSettings settings, Ipv6Forwarding forwarding) {
@@ -37,9 +37,10 @@ final class Ipv6AliasRoutes {
         this.forwarding = forwarding;
     }
 
-    /// Configures both interfaces; does nothing if the ingress network has no IPv6 aliases.
+    /// Configures IPv6 addresses, routes and neighbour entries on `panal_ingress` and `panal_gwbridge`. Changes
+    /// nothing if the ingress network has no IPv6 aliases.
     ///
-    /// @param gateway the gateway bridge's own address, if it exists
+    /// @param gateway the gateway bridge's address; empty without a gateway bridge
     void reconcile(Optional<OverlayNetwork> ingress, Optional<Cidr> gateway, List<TaskPlan> plans, Deviations findings)
             throws IOException {
         if (ingress.filter(Ipv6Aliases::hasAliases).isEmpty()) {
@@ -72,7 +73,8 @@ final class Ipv6AliasRoutes {
         }
     }
 
-    /// The kernel adds only the route to the subnet of the host's own alias.
+    /// Adds routes to the IPv6 aliases of the additional ingress subnets. The kernel adds only the route to the
+    /// subnet of the host's own alias.
     private void addRoutes(Cidr hostAddress, List<Cidr> subnets) throws IOException {
         Optional<Links.Link> link = subnets.isEmpty() ? Optional.empty() : Links.find(host, HostTable.INGRESS);
         if (link.isEmpty() || routedSubnets.equals(Map.of(link.get().index(), subnets))) {
@@ -86,7 +88,7 @@ final class Ipv6AliasRoutes {
         routedSubnets = Map.of(link.get().index(), subnets);
     }
 
-    /// Adds a new task of the ingress network on this host.
+    /// Adds the host's neighbour entry for the IPv6 alias of a new local task in the ingress network.
     void addTask(InetAddress task) throws IOException {
         Optional<Links.Link> link = Links.find(host, HostTable.INGRESS);
         if (link.isPresent()) {
@@ -96,7 +98,8 @@ final class Ipv6AliasRoutes {
         }
     }
 
-    /// Tasks do not answer neighbour discovery for their aliases, so the host gets permanent neighbour entries.
+    /// Gives an interface the host's IPv6 alias, and a permanent neighbour entry for each endpoint, because tasks
+    /// do not respond to neighbour discovery for aliases.
     private void reconcileDevice(String device, Cidr hostAddress, Set<InetAddress> endpoints, Deviations findings)
             throws IOException {
         Optional<Links.Link> link = Links.find(host, device);
@@ -110,7 +113,8 @@ final class Ipv6AliasRoutes {
         }
     }
 
-    /// Reports only missing entries that were configured before, because tasks start and end between two checks.
+    /// Updates an interface's neighbour entries to the given aliases. Reports a missing entry only if previously
+    /// configured, because tasks start and stop between two checks.
     private void reconcileNeighbours(Links.Link link, Set<InetAddress> aliases, Deviations findings) throws IOException {
         NeighbourEntries entries = new NeighbourEntries(host, "node");
         Set<InetAddress> before = configuredNeighbours.getOrDefault(link.name(), aliases);
@@ -125,7 +129,8 @@ final class Ipv6AliasRoutes {
         }
     }
 
-    /// Disables duplicate address detection and router advertisements, because only Panal assigns addresses there.
+    /// Returns the sysctls that enable IPv6 on an interface without duplicate address detection and router
+    /// advertisements, because only Panal assigns addresses there.
     private static List<KernelSettings.Setting> ipv6Sysctls(String device) {
         String prefix = "ipv6/conf/" + device;
         return List.of(

@@ -9,10 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Enables IPv6 forwarding on this host.
+/// Enables IPv6 forwarding on this host without losing the default route.
 ///
-/// A forwarding host ignores router advertisements by default, and would lose its own default route. So each
-/// interface that accepted them is first set to accept them always, and so are interfaces that appear later.
+/// A forwarding host ignores router advertisements by default. So each interface that accepts advertisements is
+/// first switched to `accept_ra=2`, as are interfaces that appear later.
 final class Ipv6Forwarding {
     static final KernelSettings.Setting FORWARDING = new KernelSettings.Setting("ipv6/conf/all/forwarding", "1");
     private static final String ACCEPT_RA_UNLESS_FORWARDING = "1";
@@ -26,6 +26,7 @@ final class Ipv6Forwarding {
         this.settings = settings;
     }
 
+    /// Enables IPv6 forwarding, after ensuring that the host's interfaces keep accepting router advertisements.
     void reconcile(Deviations findings) throws IOException {
         if (findings.shouldRepair()
                 && (findings.isDeep() || settings.read(FORWARDING.name()).equals(Optional.of("0")))) {
@@ -34,7 +35,8 @@ final class Ipv6Forwarding {
         settings.reconcile(List.of(FORWARDING), true, findings);
     }
 
-    /// Panal's interfaces are left out, because containers are no routers, and so are ports of bridges.
+    /// Returns `accept_ra=2` for each interface that has `accept_ra=1`. Skips bridge ports, and skips Panal's
+    /// interfaces because containers are not routers.
     private List<KernelSettings.Setting> acceptRaSysctls() throws IOException {
         List<KernelSettings.Setting> accepting = new ArrayList<>();
         for (Links.Link link : Links.list(host)) {

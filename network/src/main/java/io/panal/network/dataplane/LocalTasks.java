@@ -39,20 +39,22 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The attached tasks of this node, and what their namespaces contain about services and names.
+/// Tracks the tasks attached to networks on this node, and keeps each task's service load balancing and DNS names
+/// up to date.
 final class LocalTasks implements Closeable {
     private final Resolver resolver;
     private final ReplyRouting replyRouting;
     private final Map<String, Task> tasks = new LinkedHashMap<>();
+    /// The plans of the tasks whose namespaces are still being created, by task ID.
     private final Map<String, TaskPlan> preparing = new HashMap<>();
     private final VirtualAddresses services = new VirtualAddresses();
     private final StaleConnectionCleaner connectionCleaner = new StaleConnectionCleaner();
     private NameTable names = NameTable.EMPTY;
     private Map<Endpoint, EndpointOwner> lastEndpoints = Map.of();
-    /// Whether connections from before this daemon's start have been checked.
+    /// Records whether the connections that predate this daemon have been checked for removed endpoints.
     private boolean hasCheckedInheritedConnections;
 
-    /// Answer queries until the first state comes.
+    /// The previous daemon's DNS records, which are served until the first desired state arrives.
     private SavedDnsNames previousNames;
 
     LocalTasks(Resolver resolver, ReplyRouting replyRouting, SavedDnsNames previousNames) {
@@ -62,18 +64,19 @@ final class LocalTasks implements Closeable {
         this.replyRouting = replyRouting;
     }
 
+    /// An attached task's network plan, open namespace and load-balancing table.
     private record Task(TaskPlan plan, TaskNamespace namespace, ServiceTable services) {
         StaleConnectionCleaner.ConntrackTable conntrackTable() {
             return new StaleConnectionCleaner.ConntrackTable(namespace.netfilter(), namespace.namespace(), false);
         }
     }
 
-    /// The plan of a task that is ready.
+    /// Returns a task's network plan, or empty unless the task is fully attached.
     Optional<TaskPlan> find(String taskId) {
         return Optional.ofNullable(tasks.get(taskId)).map(Task::plan);
     }
 
-    /// The plans of all tasks, including those whose namespaces are being created.
+    /// Returns the network plans of all tasks, including tasks whose namespaces are still being created.
     List<TaskPlan> plans() {
         return Stream.concat(readyPlans().stream(), preparing.values().stream()).toList();
     }
@@ -82,7 +85,8 @@ final class LocalTasks implements Closeable {
         return tasks.values().stream().map(Task::plan).toList();
     }
 
-    /// Returns the ready tasks in an overlay, except those whose address belongs to a successor on another node.
+    /// Returns the attached tasks in an overlay, except tasks whose address has passed to a replacement task on
+    /// another node.
     List<TaskPlan> membersOf(OverlayNetwork overlay) {
         Set<InetAddress> remote = overlay.remoteSlotAddresses();
         return readyPlans().stream()
@@ -92,7 +96,7 @@ final class LocalTasks implements Closeable {
                 .toList();
     }
 
-    /// Returns the ids of the networks in which another task of this node has the same address as this one.
+    /// Returns the IDs of the networks in which another local task has the same address as the given task.
     Set<String> networksWithSharedAddress(TaskNetwork task) {
         return plans().stream()
                 .map(TaskPlan::task)
@@ -105,6 +109,7 @@ final class LocalTasks implements Closeable {
                 .collect(Collectors.toSet());
     }
 
+    /// Returns the plans of the tasks whose namespaces are still being created.
     List<TaskPlan> pendingPlans() {
         return List.copyOf(preparing.values());
     }
@@ -113,14 +118,15 @@ final class LocalTasks implements Closeable {
         return tasks.containsKey(taskId) || preparing.containsKey(taskId);
     }
 
+    /// Registers a task whose namespace is about to be created.
     void addPending(TaskPlan plan) {
         preparing.put(plan.task().taskId(), plan);
     }
 
-    /// Adds a task whose namespace is ready.
+    /// Registers a task whose namespace is ready, and starts serving the task's DNS queries.
     ///
-    /// @param isAdopted whether an earlier daemon has created its namespace, which may contain an old
-    ///     service table
+    /// @param isAdopted whether a previous daemon created the namespace, which may contain an outdated service
+    ///     table
     void add(TaskPlan plan, TaskNamespace namespace, boolean isAdopted) {
         String id = plan.task().taskId();
         preparing.remove(id);
@@ -150,6 +156,7 @@ final class LocalTasks implements Closeable {
                         resolver.searchDomains(plan.task().names().search())));
     }
 
+    /// Maps each of the task's own DNS names to the task's addresses in the corresponding network.
     private static Map<TaskNetwork.OwnName, List<InetAddress>> ownNames(TaskPlan plan) {
         Map<TaskNetwork.OwnName, List<InetAddress>> ownNames = new LinkedHashMap<>();
         for (TaskNetwork.OwnName name : plan.task().names().ownNames()) {
@@ -161,7 +168,8 @@ final class LocalTasks implements Closeable {
         return ownNames;
     }
 
-    /// Replaces the plan of a task that is ready.
+    /// Replaces the network plan of an attached task, and updates the task's DNS settings. Ignores an unknown
+    /// task.
     void changePlan(TaskPlan plan) {
         Task task = tasks.get(plan.task().taskId());
         if (task != null) {
@@ -174,7 +182,7 @@ final class LocalTasks implements Closeable {
         return Optional.ofNullable(tasks.get(taskId)).map(Task::namespace);
     }
 
-    /// Removes a task and closes its sockets. Safe to repeat.
+    /// Unregisters a task, and closes the task's DNS and netlink sockets. Idempotent.
     void remove(String taskId) throws IOException {
         preparing.remove(taskId);
         resolver.stop(taskId);
@@ -184,7 +192,7 @@ final class LocalTasks implements Closeable {
         }
     }
 
-    /// Whether any program has changed something in a task's namespace since the last match.
+    /// Returns whether any program has changed a task's network namespace since the last reconciliation.
     boolean hasChanged() throws IOException {
         boolean hasChanged = false;
         for (Task task : tasks.values()) {
@@ -193,10 +201,10 @@ final class LocalTasks implements Closeable {
         return hasChanged;
     }
 
-    /// Makes the tasks' namespaces match. If a service table differs, the next [#reconcileServices] writes it
-    /// as a whole.
+    /// Reconciles each task's namespace with the task's plan. If a service table differs, the next
+    /// [#reconcileServices] rewrites the whole table.
     ///
-    /// @param outboundRoutes gives a task's outbound routes
+    /// @param outboundRoutes the function that returns a task's default routes
     void reconcileNamespaces(
             Function<TaskPlan, Optional<TaskNamespace.OutboundRoutes>> outboundRoutes,
             List<String> problems,
@@ -228,6 +236,8 @@ final class LocalTasks implements Closeable {
         resolver.setNames(names.withSavedNames(previousNames));
     }
 
+    /// Updates the service VIPs and backends in every task's namespace, and adds a message to `problems` for each
+    /// failure.
     void reconcileServices(NetworkState state, List<String> problems) {
         Map<String, ServiceBackends> byNetwork = services.backendsByNetwork(state);
         BackendChains.DifferenceCache differences = new BackendChains.DifferenceCache();
@@ -241,7 +251,7 @@ final class LocalTasks implements Closeable {
         }
     }
 
-    /// Makes the service table of one task match.
+    /// Updates the service VIPs and backends in a single task's namespace.
     void reconcileServices(NetworkState state, String taskId) throws IOException {
         Task task = tasks.get(taskId);
         if (task != null) {
@@ -263,11 +273,11 @@ final class LocalTasks implements Closeable {
         }
     }
 
-    /// Handles ports of this node that lead to a task now and did not before. A saved copy of the table may have
-    /// redirected their clients to tasks of the past.
+    /// Deletes stale UDP conntrack entries of published ports that have just gained a first task. A restored copy
+    /// of the host's table may have redirected clients to tasks that no longer exist.
     ///
-    /// @param servers the tasks behind all ports
-    /// @param host conntrack entries of the host's namespace
+    /// @param servers the addresses of the tasks behind all ports
+    /// @param host the host's conntrack table
     void onPortsOpened(
             Set<HostPortKey> opened, Supplier<Set<InetSocketAddress>> servers, StaleConnectionCleaner.ConntrackTable host) {
         // Only UDP clients may have an entry: TCP connections were rejected.
@@ -285,9 +295,9 @@ final class LocalTasks implements Closeable {
         }
     }
 
-    /// Configures [IPv6 aliases][Ipv6Aliases] in all tasks that IPv6 clients can reach.
+    /// Configures the [IPv6 alias][Ipv6Aliases] in the namespace of each task that IPv6 clients can reach.
     ///
-    /// @param wereReenabled whether the aliases were missing for a while
+    /// @param wereReenabled whether the aliases are enabled again after an interruption
     void configureAliases(
             Function<TaskPlan, Optional<TaskNamespace.OutboundRoutes>> outboundRoutes,
             boolean wereReenabled,
@@ -305,8 +315,8 @@ final class LocalTasks implements Closeable {
         }
     }
 
-    /// Gives tasks behind published ports the routes to all entry nodes, if replies need them
-    /// ([ReplyRouting#ROUTES]).
+    /// Gives each task behind a published port a route to every entry node, the node where a client's connection
+    /// arrives, if replies need such routes ([ReplyRouting#ROUTES]).
     void reconcileReplyRoutes(NetworkState state, List<String> problems) {
         state.ingress().ifPresent(ingress -> addIngressSubnetRoutes(ingress, problems));
         if (replyRouting == ReplyRouting.HOOK || state.ingress().isEmpty()) {
@@ -328,7 +338,8 @@ final class LocalTasks implements Closeable {
         }
     }
 
-    /// The ingress network grows, and proxies on the nodes in its new subnets need answers too.
+    /// Adds routes for all ingress subnets to the tasks that serve only the HTTP proxy. The ingress network can
+    /// grow, and proxies on nodes in the new subnets need responses too.
     private void addIngressSubnetRoutes(OverlayNetwork ingress, List<String> problems) {
         List<Cidr> subnets = ingress.subnets().stream()
                 .map(subnet -> Cidr.of(subnet.cidr()))
@@ -348,11 +359,12 @@ final class LocalTasks implements Closeable {
         }
     }
 
-    /// Ends connections to endpoints that have disappeared since the last call. Connections through the mesh, to
-    /// this node's ports and over its bridges are in the host's conntrack table, those over an overlay in the
-    /// tables of the tasks on it.
+    /// Terminates connections to endpoints that have disappeared since the last call.
     ///
-    /// @param host conntrack entries of the host's namespace
+    /// Connections through the routing mesh, to host ports and over host bridges are in the host's conntrack
+    /// table. Overlay connections are in the conntrack tables of the attached tasks.
+    ///
+    /// @param host the host's conntrack table
     void endDeadConnections(Optional<NetworkState> state, StaleConnectionCleaner.ConntrackTable host) {
         Map<Endpoint, EndpointOwner> endpoints = endpointOwners(state);
         Map<Endpoint, EndpointOwner> dead = new HashMap<>(lastEndpoints);
@@ -385,7 +397,8 @@ final class LocalTasks implements Closeable {
         connectionCleaner.endConnections(addresses);
     }
 
-    /// The conntrack tables with connections to endpoints of a network.
+    /// Returns the conntrack tables that hold connections to a network's endpoints: the host's table for the
+    /// ingress network, and otherwise the attached tasks' tables.
     private List<StaleConnectionCleaner.ConntrackTable> conntrackTables(
             String networkId, boolean isIngress, StaleConnectionCleaner.ConntrackTable host) {
         return isIngress
@@ -396,8 +409,8 @@ final class LocalTasks implements Closeable {
                         .toList();
     }
 
-    /// Matches the overlay's addresses without an endpoint: their endpoints may have disappeared while no daemon
-    /// was running.
+    /// Returns a predicate for the overlay's addresses that have no endpoint. Endpoints at these addresses may
+    /// have disappeared while no daemon was running.
     private static Predicate<InetAddress> unassignedAddressFilter(OverlayNetwork overlay, Set<Endpoint> endpoints) {
         List<Cidr> subnets =
                 overlay.subnets().stream().map(subnet -> Cidr.of(subnet.cidr())).toList();
@@ -412,7 +425,8 @@ final class LocalTasks implements Closeable {
         return address -> !known.contains(address) && subnets.stream().anyMatch(subnet -> subnet.contains(address));
     }
 
-    /// Returns all endpoints. Of the tasks that share one, a remote task holds it, or else the oldest local one.
+    /// Returns all local and remote endpoints, each with the owning task. If tasks share an address, a remote task
+    /// is the owner, or else the oldest local task.
     private Map<Endpoint, EndpointOwner> endpointOwners(Optional<NetworkState> state) {
         Map<Endpoint, EndpointOwner> endpoints = new HashMap<>();
         for (OverlayNetwork overlay : state.map(NetworkState::overlays).orElse(List.of())) {
@@ -445,19 +459,22 @@ final class LocalTasks implements Closeable {
         return endpoints;
     }
 
+    /// Identifies a network endpoint by network and IP address.
     private record Endpoint(String networkId, InetAddress address) {}
 
-    /// Describes who has an endpoint.
+    /// The task that currently owns an endpoint's address.
     ///
-    /// @param task the task's id; empty if it is unknown
+    /// @param task the task ID; empty if unknown
+    /// @param isOnHostBridge whether the endpoint is in a host-local network or on the gateway bridge
     private record EndpointOwner(String task, boolean isOnHostBridge) {
         static final EndpointOwner ON_HOST_BRIDGE = new EndpointOwner("", true);
 
+        /// Returns whether the address has passed to a different task. False if either task is unknown.
         boolean isSuccessorOf(EndpointOwner previous) {
             return !task.isEmpty() && !previous.task.isEmpty() && !task.equals(previous.task);
         }
     }
-    /// Whether no task is connected to the gateway bridge.
+    /// Returns whether no task is connected to the gateway bridge.
     boolean isGatewayUnused() {
         return plans().stream().allMatch(plan -> plan.gatewayAddress().isEmpty());
     }

@@ -6,8 +6,8 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
 
-/// The kernel's notifications of a namespace, for two users: [#hasChanged] tells the periodic check of changes,
-/// and [#reconcileIfChanged] skips comparisons while nothing has changed.
+/// Tracks the kernel's change notifications for a network namespace. [#hasChanged] reports changes to the periodic
+/// drift check, and [#reconcileIfChanged] skips comparisons while nothing has changed.
 final class NamespaceChanges implements Closeable {
     private final KernelNotifications notifications;
     private boolean hasUnreportedChange;
@@ -18,14 +18,16 @@ final class NamespaceChanges implements Closeable {
         this.notifications = notifications;
     }
 
-    /// Compares the kernel with what is wanted, and repairs it.
+    /// A callback that reconciles a part of the kernel's network configuration.
     @FunctionalInterface
     interface Comparison {
+        /// Compares the kernel's configuration with the desired state, and repairs the differences.
         void run() throws IOException;
     }
-    /// Runs a comparison, unless the same things were wanted last time and nothing has changed since.
+    /// Runs a comparison, unless both the desired state and the namespace are unchanged since the last successful
+    /// run. A deep check always runs the comparison.
     ///
-    /// @param problemMessages the comparison adds a sentence for each problem
+    /// @param problemMessages the list to which the comparison adds a message for each problem
     void reconcileIfChanged(List<?> desired, List<String> problemMessages, Deviations findings, Comparison comparison) throws IOException {
         if (findings.isDeep() || !desired.equals(lastReconciledState) || !isUnchanged()) {
             lastReconciledState = List.of();
@@ -38,7 +40,7 @@ final class NamespaceChanges implements Closeable {
         markUnchanged();
     }
 
-    /// Whether any program has changed something since the last call.
+    /// Returns whether any program has changed the namespace's configuration since the last call.
     boolean hasChanged() throws IOException {
         drainNotifications();
         boolean hasChanged = hasUnreportedChange;
@@ -46,13 +48,14 @@ final class NamespaceChanges implements Closeable {
         return hasChanged;
     }
 
-    /// Whether nothing has changed since [#markUnchanged].
+    /// Returns whether the kernel has reported no change in the namespace since [#markUnchanged].
     boolean isUnchanged() throws IOException {
         drainNotifications();
         return isUnchanged;
     }
 
-    /// Notes that everything is as wanted. [#hasChanged] still reports earlier changes of other programs.
+    /// Records that the namespace is now in the desired state. [#hasChanged] still reports earlier changes by
+    /// other programs.
     void markUnchanged() throws IOException {
         drainNotifications();
         isUnchanged = true;

@@ -16,14 +16,16 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Adds and removes permanent neighbour and FDB entries for endpoints.
+/// Adds and removes the permanent neighbour (ARP, NDP) and bridge FDB entries of endpoints.
 ///
 /// @param netlink a socket in the namespace that has the entries
-/// @param where its owner, as in `Deviation.where`
+/// @param where the namespace's owner, as in `Deviation.where`
 record NeighbourEntries(Netlink netlink, String where) {
     private static final int NETLINK_BATCH_SIZE = 300;
 
-    /// A request for one entry, with a description of the wanted entry.
+    /// A netlink request that adds or removes a neighbour or FDB entry.
+    ///
+    /// @param desired the description of the desired entry, for deviation reports
     record Change(String desired, NetlinkMessage message, boolean isRemoval) {
         static Change addition(String desired, NetlinkMessage message) {
             return new Change(desired, message, false);
@@ -34,9 +36,9 @@ record NeighbourEntries(Netlink netlink, String where) {
         }
     }
 
-    /// Applies changes, and reports them as one difference.
+    /// Reports a group of entry changes as a single deviation, and applies the changes if repairs are enabled.
     ///
-    /// @param changes the changes, by a description of what was found
+    /// @param changes the changes, keyed by a description of the actual state
     void apply(String entryKind, SortedMap<String, Change> changes, Deviations findings) throws IOException {
         String found = Deviations.summary(List.copyOf(changes.keySet()));
         String asDesired = Deviations.summary(
@@ -58,7 +60,8 @@ record NeighbourEntries(Netlink netlink, String where) {
         }
     }
 
-    /// Makes the neighbour entries of an interface match. Each MAC [follows from its address][Links#macOf].
+    /// Gives an interface a permanent neighbour entry for exactly the given addresses. Each MAC is
+    /// [derived from the address][Links#macOf].
     void reconcileNeighbours(int device, Set<InetAddress> addresses, Deviations findings) throws IOException {
         SortedMap<String, Change> changes = new TreeMap<>();
         Map<InetAddress, String> known = new HashMap<>();
@@ -84,12 +87,12 @@ record NeighbourEntries(Netlink netlink, String where) {
         apply("neighbour", changes, findings);
     }
 
-    /// The MAC [of an address][Links#macOf], in hexadecimal without colons.
+    /// Returns the MAC [derived from an IP address][Links#macOf], in hexadecimal without colons.
     static String mac(InetAddress address) {
         return HexFormat.of().formatHex(Links.macOf(address));
     }
 
-    /// A MAC with colons, as `bridge fdb` prints it.
+    /// Formats a hexadecimal MAC with colons, as in the output of `bridge fdb`.
     static String formatMac(String mac) {
         return HexFormat.ofDelimiter(":").formatHex(parseMac(mac));
     }

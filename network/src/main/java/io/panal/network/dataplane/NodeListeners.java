@@ -2,28 +2,31 @@ package io.panal.network.dataplane;
 
 import java.util.Optional;
 
-/// Tells the host's firewall on which TCP ports the daemon listens for other hosts.
+/// Registers with the host firewall the TCP ports on which the daemon listens for other hosts.
 @FunctionalInterface
 public interface NodeListeners {
-    /// For a daemon without a data plane.
+    /// An implementation that ignores all registrations, for a daemon without a data plane.
     NodeListeners NONE = (_, _) -> {};
 
-    /// What a port is for, which decides who may reach it.
+    /// The function of a listening port, which determines the hosts that the firewall admits.
     enum Purpose {
-        /// Open to nodes; to everybody during an invitation, and until this daemon has learned who the
-        /// nodes are.
+        /// The swarm manager's port. Open to nodes, and to everybody during an invitation or until this daemon
+        /// has received the list of nodes.
         MANAGER,
-        /// Images and volumes; open to nodes.
+        /// The port for image and volume transfers. Open to nodes only.
         TRANSFER,
-        /// Open to everybody.
+        /// The port of `panal swarm invite`, through which new nodes join. Open to everybody.
         INVITATION,
-        /// The Engine API for users with keys; open to everybody.
+        /// The Engine API port for users with keys. Open to everybody.
         USERS,
-        /// The two ports of the proxy for routes; open to everybody.
+        /// The HTTP port of the reverse proxy for routes. Open to everybody.
         HTTP,
+        /// The HTTPS port of the reverse proxy for routes. Open to everybody.
         HTTPS
     }
 
-    /// @param port empty if the listener has closed
+    /// Opens the firewall for a listener's TCP port, or withdraws the opening.
+    ///
+    /// @param port the port number; empty if the listener has closed
     void setPort(Purpose purpose, Optional<Integer> port);
 }

@@ -25,10 +25,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// The published ports of this node, both of services and of single containers. Each is reserved by a socket and
-/// redirected by the host's table.
+/// Publishes the ports of services and standalone containers on this node. Each port is reserved by a socket and
+/// redirected by the host's nf_tables table.
 final class NodePorts implements Closeable {
-    /// In place of the node's address while it is in no swarm.
+    /// The address used as the node's address in NAT rules while the node is not in a swarm.
     private static final String FALLBACK_NODE_ADDRESS = "127.0.0.1";
 
     private final PortReservations reservations;
@@ -50,8 +50,8 @@ final class NodePorts implements Closeable {
         this.firewall = firewall;
     }
 
-    /// Compares the host's table with what was written last. If it differs, the next [#reconcile] writes it as a
-    /// whole.
+    /// Compares the host's nf_tables table with the last written content. After a difference, the next
+    /// [#reconcile] rewrites the whole table.
     void check(Deviations findings) throws IOException {
         Optional<String> difference = table.difference(findings.tables());
         if (difference.isPresent()
@@ -60,11 +60,11 @@ final class NodePorts implements Closeable {
         }
     }
 
-    /// Makes reservations and the host's table match.
+    /// Reconciles the port reservations, the firewall and the host's nf_tables table with the published ports.
     ///
-    /// @param tasks whose ports are reserved and redirected
-    /// @param preparing whose ports are only reserved
-    /// @return the ports that lead to a task now and did not before
+    /// @param tasks the attached tasks, whose ports are reserved and redirected
+    /// @param preparing the tasks still being attached, whose ports are only reserved
+    /// @return the ports that now have a task and previously had none
     Set<HostPortKey> reconcile(
             Optional<NetworkState> state, List<TaskPlan> tasks, List<TaskPlan> preparing, List<String> problems)
             throws IOException {
@@ -125,7 +125,8 @@ final class NodePorts implements Closeable {
                 .toList();
     }
 
-    /// The ports that the kernel cannot redirect for clients of some family, which therefore connect to this host.
+    /// Returns the TCP ports that the kernel cannot redirect for IPv4 or IPv6 clients, so that these clients
+    /// connect to the daemon's relay socket.
     private static List<HostPortKey> portsNeedingRelay(Map<HostPortKey, List<HostTable.Target>> desired, boolean ipv6) {
         List<HostPortKey> ports = new ArrayList<>();
         desired.forEach((key, targets) -> {
@@ -141,7 +142,8 @@ final class NodePorts implements Closeable {
         return ports;
     }
 
-    /// The ports whose tasks a relay cannot reach through the same port of 127.0.0.1.
+    /// Returns the task addresses for the ports that the userspace relay cannot reach through the same port of
+    /// 127.0.0.1.
     private static Map<HostPortKey, List<InetSocketAddress>> directRelayTargets(Map<HostPortKey, List<HostTable.Target>> desired) {
         Map<HostPortKey, List<InetSocketAddress>> relayed = new TreeMap<>();
         desired.forEach((key, targets) -> {
@@ -183,6 +185,8 @@ final class NodePorts implements Closeable {
         return targets;
     }
 
+    /// Reserves the desired ports and releases obsolete ports. A port that another program uses is removed from
+    /// `desired` and reported.
     private void updateReservations(Map<HostPortKey, List<HostTable.Target>> desired, List<TaskPlan> preparing, List<String> problems)
             throws IOException {
         Set<HostPortKey> keep = new HashSet<>(desired.keySet());
@@ -204,19 +208,21 @@ final class NodePorts implements Closeable {
         }
     }
 
-    /// Reserves the wanted ports that other programs have given up. The next [#reconcile] redirects them.
+    /// Reserves the desired ports that other programs have released. The next [#reconcile] redirects these ports.
     ///
-    /// @return whether there was one
+    /// @return whether any port was reserved
     boolean reserveFreed() throws IOException {
         return reservations.reserveFreed();
     }
 
-    /// The tasks to which the host's table leads.
+    /// Returns the socket addresses of all tasks behind the published ports.
     Set<InetSocketAddress> backendAddresses() {
         return table.backendAddresses();
     }
 
-    /// Reserves all ports of a new task, or none.
+    /// Reserves all host ports of a new task, and rolls the reservations back if any port fails.
+    ///
+    /// @throws PortTakenException if a port is in use
     void reserve(List<TaskNetwork.HostPort> desired) throws IOException {
         List<HostPortKey> held = new ArrayList<>();
         try {
@@ -243,18 +249,19 @@ final class NodePorts implements Closeable {
         }
     }
 
-    /// Reserves the ports that a changed task did not have before. The next [#reconcile] releases the old ones.
+    /// Reserves the host ports that were added to a task. The next [#reconcile] releases the removed ports.
     void reserveNew(List<TaskNetwork.HostPort> before, List<TaskNetwork.HostPort> desired) throws IOException {
         reserve(desired.stream().filter(port -> !before.contains(port)).toList());
     }
 
-    /// Reserves the ports of a task that an earlier daemon has attached.
+    /// Reserves the host ports of a task that a previous daemon attached.
     void adopt(TaskPlan plan) throws IOException {
         for (HostPortKey port : plan.hostPortKeys()) {
             reservations.reserve(port);
         }
     }
 
+    /// Releases all reserved ports, and deletes the host's nf_tables table.
     void clear() throws IOException {
         reservations.close();
         table.remove();

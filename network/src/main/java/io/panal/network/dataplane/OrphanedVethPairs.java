@@ -14,19 +14,21 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Removes veth pairs that belong to no task.
+/// Removes veth pairs that belong to no task, after a grace period.
 ///
-/// It waits some seconds: normally the kernel removes them with their namespace, and does that for many at a time. A
-/// pair remains if a process still runs in its namespace.
+/// The kernel normally removes the pairs in batches together with the namespace. A pair remains if a process still
+/// runs in the namespace.
 final class OrphanedVethPairs {
     private static final Duration GRACE_PERIOD = Duration.ofSeconds(5);
-    /// Each sweep lists all veth pairs, and while tasks start, the callers ask for many sweeps per second.
+    /// The minimum time between two searches for orphans. Each search lists all veth pairs, and starting tasks
+    /// trigger many requests per second.
     private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
 
+    /// The time since each orphan was first found, by interface name.
     private final Map<String, Stopwatch> firstSeen = new HashMap<>();
     private Optional<Stopwatch> sinceLastSweep = Optional.empty();
 
-    /// Removes the orphaned pairs that have existed for a while.
+    /// Removes the veth pairs that have been orphaned for five seconds. Runs at most once per second.
     void sweep(Overlays overlays, List<BridgeDevice> bridges, List<TaskPlan> plans) throws IOException {
         if (sinceLastSweep.filter(since -> !since.hasReached(SWEEP_INTERVAL)).isEmpty()) {
             sinceLastSweep = Optional.of(Stopwatch.start());
@@ -34,7 +36,7 @@ final class OrphanedVethPairs {
         }
     }
 
-    /// Removes all orphaned pairs at once.
+    /// Removes all orphaned veth pairs without a grace period.
     ///
     /// @param plans the plans of the tasks whose pairs remain
     void clear(Overlays overlays, List<BridgeDevice> bridges, List<TaskPlan> plans) throws IOException {
@@ -65,6 +67,7 @@ final class OrphanedVethPairs {
         return ports.stream().filter(port -> !known.contains(port.name())).toList();
     }
 
+    /// Returns the orphans first seen at least `timeout` ago, and starts the timer for new orphans.
     private List<Links.Link> overdue(List<Links.Link> orphans, Duration timeout) {
         List<Links.Link> overdue = new ArrayList<>();
         for (Links.Link orphan : orphans) {

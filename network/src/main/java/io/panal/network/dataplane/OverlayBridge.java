@@ -26,10 +26,11 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 
-/// One overlay network on this host: a separate namespace with a bridge and a VXLAN interface.
+/// Implements an overlay network on this host, as a separate network namespace with a bridge and a VXLAN
+/// interface.
 ///
-/// The host's firewall and routes never see its frames. Nothing is learned or flooded: each remote endpoint has
-/// permanent FDB and neighbour entries, whose MAC follows from its address.
+/// The overlay's frames bypass the host's firewall and routes. There is no MAC learning or flooding: each remote
+/// endpoint has permanent FDB and neighbour entries, with a MAC derived from the IP address.
 final class OverlayBridge implements Closeable {
     private static final String BRIDGE = "br0";
     private static final String TUNNEL = "vx0";
@@ -38,15 +39,17 @@ final class OverlayBridge implements Closeable {
     private static final int LOOPBACK_INDEX = 1;
 
     private final NetworkNamespace namespace;
+    /// A routing netlink socket in the overlay's namespace.
     private final Netlink inside;
     private final Netlink netfilter;
     private final NamespaceChanges changes;
-    /// The hosts that the IPsec tunnel leads to, as of the last orders. The kernels agree on them without
-    /// orders, so a later difference is no fault.
+    /// The nodes reached through the IPsec tunnel, as of the last applied desired state. Nodes negotiate IPsec
+    /// independently of the leader, so a later difference does not count as drift.
     private Set<InetAddress> directPeers = Set.of();
     private Optional<SetTable> antiSpoofingTable = Optional.empty();
     private int mtu;
     private Optional<DeviceConfiguration> appliedConfiguration = Optional.empty();
+    /// The node address of each remote endpoint, as last written to the FDB.
     private Map<InetAddress, InetAddress> appliedPeers = Map.of();
 
     private OverlayBridge(NetworkNamespace namespace, Sockets sockets) {
@@ -56,26 +59,28 @@ final class OverlayBridge implements Closeable {
         changes = new NamespaceChanges(sockets.notifications());
     }
 
+    /// The netlink sockets that are opened inside the overlay's namespace.
     private record Sockets(Netlink route, Netlink netfilter, KernelNotifications notifications) {
         static Sockets openHere() throws IOException {
             return new Sockets(Netlink.routeHere(), Netlink.netfilterHere(), KernelNotifications.ofForwardingHere());
         }
     }
 
-    /// The network between the nodes, as this node uses it.
+    /// This node's access to the network between the nodes, which carries the overlay tunnels.
     ///
-    /// @param address source address of tunnel packets
-    /// @param port UDP port of VXLAN
-    /// @param mtu in bytes, of the interface with the address
+    /// @param address the source address of tunnel packets
+    /// @param port the VXLAN UDP port
+    /// @param mtu the MTU in bytes of the interface with that address
     /// @param host a netlink socket in the host's namespace, where the tunnels' UDP sockets are
-    /// @param encrypted carries encrypted overlays, instead of VXLAN
+    /// @param encrypted the transport for encrypted overlays, used instead of plain VXLAN
     record Underlay(InetAddress address, int port, int mtu, Netlink host, EncryptedNetworks encrypted) {
-        /// The MTU of an overlay: the MTU between the nodes, minus the tunnel's headers.
+        /// Returns an overlay's MTU in bytes: the configured or detected MTU between the nodes, minus the
+        /// tunnel headers.
         int overlayMtu(OverlayNetwork desired) {
             return (desired.mtu() > 0 ? desired.mtu() : mtu) - overhead(desired);
         }
 
-        /// The bytes that the tunnel adds to a packet of an overlay.
+        /// Returns the bytes that VXLAN encapsulation or encryption adds to each packet of an overlay.
         private int overhead(OverlayNetwork desired) {
             if (desired.keys().isPresent()) {
                 return EncryptionLink.OVERHEAD_BYTES;
@@ -84,10 +89,10 @@ final class OverlayBridge implements Closeable {
         }
     }
 
-    /// What the configuration of bridge and tunnel depends on.
+    /// The inputs of the bridge and tunnel setup. A change requires a full comparison with the kernel.
     private record DeviceConfiguration(int vni, int mtu, Underlay underlay) {}
 
-    /// Opens the overlay whose namespace is bound to `path`, and creates the namespace if it is missing.
+    /// Opens the overlay whose network namespace is mounted at `path`, creating the namespace if missing.
     static OverlayBridge openOrCreate(Path path) throws IOException {
         NetworkNamespace namespace = new NetworkNamespace(path);
         if (Files.exists(path)) {
@@ -113,17 +118,18 @@ final class OverlayBridge implements Closeable {
         return new OverlayBridge(namespace, sockets);
     }
 
-    /// The MTU of the overlay, in bytes; 0 before the first match.
+    /// Returns the overlay's MTU in bytes, or 0 before the first reconciliation.
     int mtu() {
         return mtu;
     }
 
-    /// Whether any program has changed something in the namespace since the last call.
+    /// Returns whether any program has changed the overlay's namespace since the last call.
     boolean hasChanged() throws IOException {
         return changes.hasChanged() || (antiSpoofingTable.isPresent() && antiSpoofingTable.get().hasChanged());
     }
 
-    /// The table of [AntiSpoofingRules].
+    /// Returns the overlay's nf_tables table with the rules of [AntiSpoofingRules], creating the handle on first
+    /// use.
     SetTable antiSpoofingTable(boolean isIngress) throws IOException {
         if (antiSpoofingTable.isEmpty()) {
             antiSpoofingTable = Optional.of(new SetTable(
@@ -132,15 +138,15 @@ final class OverlayBridge implements Closeable {
         return antiSpoofingTable.get();
     }
 
-    /// Makes bridge, tunnel and the entries for remote endpoints match.
+    /// Reconciles the bridge, the tunnel and the forwarding entries of remote endpoints with the desired overlay.
     ///
-    /// @param local addresses of endpoints on this node; they override a peer, unless that is a slot's task
+    /// @param local the addresses of endpoints on this node; a local address overrides a remote endpoint, unless
+    ///     the remote endpoint is the task of a service slot
     void reconcile(OverlayNetwork desired, Underlay underlay, Set<InetAddress> local, Deviations findings)
             throws IOException {
         String where = "network " + desired.name();
         Optional<DeviceConfiguration> next = Optional.of(new DeviceConfiguration(desired.vni(), desired.mtu(), underlay));
-        // The kernels agree on directPeers without orders, so encrypted overlays are always
-        // compared.
+        // IPsec peers are negotiated independently of the orders, so encrypted overlays are always compared.
         boolean isUnchanged =
                 !findings.isDeep() && desired.keys().isEmpty() && next.equals(appliedConfiguration) && changes.isUnchanged();
         if (isUnchanged) {
@@ -180,7 +186,8 @@ final class OverlayBridge implements Closeable {
         }
     }
 
-    /// Changes only the entries of peers that have changed, of possibly thousands.
+    /// Updates the forwarding entries of changed remote endpoints only, because an overlay may have thousands of
+    /// endpoints.
     private void updatePeers(Map<InetAddress, InetAddress> peers, String where) throws IOException {
         if (!peers.equals(appliedPeers)) {
             int tunnel = Links.require(inside, TUNNEL).index();
@@ -190,7 +197,10 @@ final class OverlayBridge implements Closeable {
         }
     }
 
-    /// @return index of the VXLAN interface for nodes whose kernels encrypt; empty if this node's kernel does not
+    /// Creates or repairs the VXLAN-over-IPsec tunnel, and attaches the tunnel to the bridge.
+    ///
+    /// @return the index of the VXLAN interface; empty if this node does not use kernel encryption, or the
+    ///     interface is missing
     private OptionalInt reconcileDirectTunnel(OverlayNetwork desired, Underlay underlay, Links.Link bridge, Deviations findings)
             throws IOException {
         if (!underlay.encrypted().usesKernel()) {
@@ -208,8 +218,8 @@ final class OverlayBridge implements Closeable {
         return OptionalInt.of(port.get().index());
     }
 
-    /// Checks the kernel's IPsec keys. If one is missing, the tunnel is created again with new keys, because the
-    /// kernel must not get the same key twice.
+    /// Deletes the tunnel if an IPsec key is missing from the kernel, so that the tunnel is recreated with new
+    /// keys. The same key must never be installed twice.
     private void checkIpsecKeys(OverlayNetwork desired, Underlay underlay, Deviations findings) throws IOException {
         boolean isComplete = underlay.encrypted().isIpsecStateComplete(desired.id(), desired.vni());
         if (findings.reportUnless(isComplete, "network " + desired.name(), "IPsec keys", MISSING, Deviations.PRESENT)) {
@@ -217,6 +227,7 @@ final class OverlayBridge implements Closeable {
         }
     }
 
+    /// Ensures that an interface is up and has the overlay's MTU.
     private void reconcileLink(String where, Links.Link link, Deviations findings) throws IOException {
         String what = "interface " + link.name();
         if (findings.reportUnless(link.mtu() == mtu, where, what, "mtu " + link.mtu(), "mtu " + mtu)) {
@@ -227,7 +238,9 @@ final class OverlayBridge implements Closeable {
         }
     }
 
-    /// @return the tunnel interface; empty if it is missing and may not be created now
+    /// Creates or repairs the overlay's tunnel interface: VXLAN, or TAP for an encrypted overlay.
+    ///
+    /// @return the interface; empty if missing while repairs are disabled
     private Optional<Links.Link> reconcileTunnel(
             OverlayNetwork desired, Underlay underlay, Links.Link bridge, Deviations findings) throws IOException {
         String where = "network " + desired.name();
@@ -297,7 +310,7 @@ final class OverlayBridge implements Closeable {
         }
     }
 
-    /// The endpoints on other nodes, with the hosts of those nodes.
+    /// Maps the address of each endpoint on another node to that node's address.
     private static Map<InetAddress, InetAddress> peers(OverlayNetwork desired, Set<InetAddress> local) {
         Map<InetAddress, InetAddress> peers = new LinkedHashMap<>();
         for (OverlayNetwork.Peer peer : desired.peers()) {
@@ -309,9 +322,9 @@ final class OverlayBridge implements Closeable {
         return peers;
     }
 
-    /// Makes the veth pairs of local endpoints match. Call it after [#reconcile].
+    /// Creates or repairs the veth pairs of local endpoints. Must be called after [#reconcile].
     ///
-    /// @param problems receives a sentence for each pair that cannot be created
+    /// @param problems the list that receives a message for each pair that cannot be created
     void reconcileVethPairs(List<VethPair> pairs, List<String> problems, Deviations findings) throws IOException {
         changes.reconcileIfChanged(pairs, problems, findings, () -> compareVethPairs(pairs, problems, findings));
     }
@@ -344,7 +357,8 @@ final class OverlayBridge implements Closeable {
         return links;
     }
 
-    /// Returns the addresses whose FDB entry leads to one of these pairs. Tasks of one slot share an entry.
+    /// Returns the addresses whose bridge FDB entry points to any of the given veth pairs. Tasks in the same
+    /// service slot share an entry.
     private Set<InetAddress> addressesWithEntry(List<VethPair> pairs, Map<String, Links.Link> links)
             throws IOException {
         Map<Integer, List<Neighbours.FdbEntry>> entries = Neighbours.fdbEntries(inside);
@@ -361,7 +375,8 @@ final class OverlayBridge implements Closeable {
         return addresses;
     }
 
-    /// Directs an address to the first of the pairs that share it, unless it leads to one of them already.
+    /// Points the FDB entry of a shared address to the first of the given veth pairs, unless the entry already
+    /// points to any of these pairs.
     void handOver(List<VethPair> sharers) throws IOException {
         Map<String, Links.Link> links = linksByName();
         Links.Link port = links.get(sharers.getFirst().port());
@@ -394,8 +409,8 @@ final class OverlayBridge implements Closeable {
         }
     }
 
-    /// Sets the MTU of both ends, which must accept the same packets. It changes with the MTU of the node's
-    /// interface.
+    /// Sets both ends of a veth pair to the overlay's MTU, because both ends must accept the same packets. The
+    /// overlay's MTU follows the MTU of the node's interface.
     private void setMtu(VethPair pair, Links.Link port) throws IOException {
         inside.send(Links.mtu(port.index(), mtu));
         try (Netlink task = Netlink.route(pair.namespace())) {
@@ -415,19 +430,22 @@ final class OverlayBridge implements Closeable {
         }
     }
 
-    /// Connects a namespace to the bridge by a new veth pair. The namespace's end gets the address's MAC.
+    /// Connects a namespace to the overlay's bridge with a new veth pair. The namespace's end gets the MAC derived
+    /// from the address.
     ///
-    /// @param port name of the bridge's end, at most 15 bytes
+    /// @param port the name of the bridge end, at most 15 bytes
     void connect(String port, String device, InetAddress address, OpenDescriptor into) throws IOException {
         int index = addPort(port, device, address, into);
         inside.send(Links.staticPort(index), Neighbours.addPortEntry(index, Links.macOf(address)));
     }
 
-    /// Connects a task whose predecessor still has the address. It receives no unicast before [#handOver].
+    /// Connects a replacement task while the previous task still uses the same address. The new task receives no
+    /// unicast frames until [#handOver].
     void connectSuccessor(String port, String device, InetAddress address, OpenDescriptor into) throws IOException {
         inside.send(Links.staticPort(addPort(port, device, address, into)));
     }
 
+    /// Creates a veth pair from the bridge into a namespace, and returns the interface index of the bridge end.
     private int addPort(String port, String device, InetAddress address, OpenDescriptor into) throws IOException {
         int bridge = Links.require(inside, BRIDGE).index();
         Links.NamespaceLink taskEnd = Links.NamespaceLink.of(device, address);
@@ -435,17 +453,18 @@ final class OverlayBridge implements Closeable {
         return Links.require(inside, port).index();
     }
 
-    /// Removes a veth pair. Safe to repeat.
+    /// Deletes the veth pair whose bridge end has the given name. Idempotent.
     void disconnect(String port) throws IOException {
         inside.send(Links.remove(port));
     }
 
-    /// Whether this node's kernel encrypts the overlay's frames for some nodes.
+    /// Returns whether the overlay has an IPsec interface, through which the kernel encrypts frames for some
+    /// nodes.
     boolean usesKernelEncryption() throws IOException {
         return Links.find(inside, DirectTunnel.IPSEC_DEVICE).isPresent();
     }
 
-    /// The bridge's ends of all veth pairs.
+    /// Returns the bridge ends of all veth pairs in this overlay.
     List<Links.Link> ports() throws IOException {
         return Links.list(inside).stream()
                 .filter(link -> link.index() != LOOPBACK_INDEX)
@@ -457,7 +476,8 @@ final class OverlayBridge implements Closeable {
         inside.send(Links.removeAll(ports.stream().map(Links.Link::index).toList()));
     }
 
-    /// Removes the overlay from this host. The tunnel goes first, so that its VXLAN id is free at once.
+    /// Removes the overlay from this host. Deletes the interfaces before the namespace, so that the VXLAN ID is
+    /// free immediately.
     void remove() throws IOException {
         inside.send(Links.removeAll(Links.list(inside).stream()
                 .map(Links.Link::index)

@@ -29,11 +29,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// All overlays on this host, and the host's own endpoint in the ingress network.
+/// Manages all overlay networks on this host, and the host's own endpoint in the ingress network.
 ///
-/// The file of an overlay's namespace is named by VXLAN id and network id, by which a later daemon recognizes it.
+/// The file name of an overlay's namespace contains the VXLAN ID and the network ID, so that a restarted daemon
+/// can identify the overlay.
 final class Overlays implements Closeable {
-    /// The bridge's end of the host's own veth pair in the ingress network.
+    /// The name of the bridge end of the veth pair that connects the host to the ingress network.
     static final String INGRESS_PORT = "host";
 
     private static final List<KernelSettings.Setting> INGRESS_SYSCTLS = List.of(
@@ -43,10 +44,11 @@ final class Overlays implements Closeable {
 
     private static final System.Logger LOG = System.getLogger(Overlays.class.getName());
     private static final int UNDERLAY_MTU_MAX = 9000;
-    /// IPv6 needs at least this MTU (RFC 8200, section 5).
+    /// The minimum link MTU that IPv6 requires (RFC 8200, section 5).
     private static final int IPV6_MTU_MIN = 1280;
 
     private static final int ETHERNET_MTU = 1500;
+    /// An arbitrary port for connecting a UDP socket that only looks up a route.
     private static final int ANY_PORT = 9;
 
     private final Dataplane.Environment environment;
@@ -54,7 +56,7 @@ final class Overlays implements Closeable {
     private final KernelSettings settings;
     private final EncryptedNetworks encrypted;
     private final Map<String, OverlayBridge> bridges = new HashMap<>();
-    /// Why overlays of the last match cannot be used, by network id.
+    /// The error message of each overlay that failed in the last reconciliation, by network ID.
     private final Map<String, String> setupErrors = new HashMap<>();
 
     Overlays(Dataplane.Environment environment, Netlink route, KernelSettings settings, EncryptedNetworks encrypted) {
@@ -64,12 +66,13 @@ final class Overlays implements Closeable {
         this.encrypted = encrypted;
     }
 
-    /// Whether an earlier daemon has created overlays.
+    /// Returns whether any overlay namespace exists, which at startup means that a previous daemon created
+    /// overlays.
     boolean hasExistingNamespaces() throws IOException {
         return !Dataplane.listSorted(environment.overlaysDirectory()).isEmpty();
     }
 
-    /// Makes all overlays match. An overlay that is not wanted any more is removed after its last task.
+    /// Creates or repairs all desired overlays. An obsolete overlay is removed once the last local task has left.
     void reconcile(NetworkState desired, LocalTasks tasks, List<String> problems, Deviations findings) throws IOException {
         setupErrors.clear();
         OverlayBridge.Underlay underlay;
@@ -119,7 +122,8 @@ final class Overlays implements Closeable {
                 source.address(), desired.dataPathPort(), Math.min(mtu, UNDERLAY_MTU_MAX), route, encrypted);
     }
 
-    /// Whether an overlay's MTU is large enough for IPv6; true while the node's address is missing.
+    /// Returns whether an overlay's MTU is large enough for IPv6. Returns true while no interface has the node's
+    /// address.
     boolean canHaveIpv6(NetworkState desired, OverlayNetwork overlay) {
         try {
             return underlay(desired).overlayMtu(overlay) >= IPV6_MTU_MIN;
@@ -128,8 +132,8 @@ final class Overlays implements Closeable {
         }
     }
 
-    /// Finds the node's address on an interface. If the address belongs to a NAT gateway, this is the
-    /// source address of packets to it.
+    /// Finds the interface address for tunnel packets: the node's address, or, if a NAT gateway has that address,
+    /// the source address of the route to the gateway.
     private Optional<Routes.LinkAddress> sourceAddress(InetAddress address) throws IOException {
         List<Routes.LinkAddress> all = Routes.addresses(route);
         return all.stream()
@@ -141,7 +145,7 @@ final class Overlays implements Closeable {
                                 .findFirst()));
     }
 
-    /// The source address that the kernel chooses for a target. No packet is sent.
+    /// Returns the source address that the kernel would use for a target, without sending a packet.
     private static Optional<InetAddress> routeSource(InetAddress target) {
         try (DatagramSocket socket = new DatagramSocket()) {
             socket.connect(new InetSocketAddress(target, ANY_PORT));
@@ -184,7 +188,8 @@ final class Overlays implements Closeable {
         }
     }
 
-    /// Makes the veth pairs of the overlay match: the host's own one, and those of tasks.
+    /// Creates or repairs the veth pairs that connect the tasks, and in the ingress network the host, to an
+    /// overlay.
     private void reconcileVethPairs(OverlayNetwork overlay, List<TaskPlan> ready, List<String> problems, Deviations findings)
             throws IOException {
         List<VethPair> pairs = new ArrayList<>();
@@ -207,7 +212,7 @@ final class Overlays implements Closeable {
         }
     }
 
-    /// Whether any program has changed something in an overlay since the last call.
+    /// Returns whether any program has changed an overlay's namespace or the IPsec state since the last call.
     boolean hasChanged() throws IOException {
         boolean hasChanged = encrypted.hasChanged();
         for (OverlayBridge bridge : bridges.values()) {
@@ -220,7 +225,8 @@ final class Overlays implements Closeable {
         return "%s mtu %d".formatted(alias.isEmpty() ? "without an alias" : alias, mtu);
     }
 
-    /// Connects the host itself to the ingress network.
+    /// Creates or repairs `panal_ingress`, the host's interface in the ingress network, including routes and
+    /// sysctls.
     private void reconcileIngressInterface(OverlayBridge bridge, Cidr hostAddress, List<Cidr> additionalSubnets, Deviations findings)
             throws IOException {
         String mark = "panal ingress " + hostAddress;
@@ -258,9 +264,9 @@ final class Overlays implements Closeable {
         }
     }
 
-    /// The overlay of a network that a task needs.
+    /// Returns the bridge of an overlay that a task is about to join.
     ///
-    /// @throws IOException if the overlay cannot be used; the message tells users why
+    /// @throws IOException if the overlay is missing or unusable; the message is for users
     OverlayBridge requireBridge(String networkId) throws IOException {
         String reason = setupErrors.get(networkId);
         if (reason != null) {
@@ -273,7 +279,7 @@ final class Overlays implements Closeable {
         return bridge;
     }
 
-    /// Whether an overlay exists here, or it is known why it cannot.
+    /// Returns whether the setup of an overlay on this node has finished, successfully or with a recorded error.
     boolean isReadyOrFailed(String networkId) {
         return bridges.containsKey(networkId) || setupErrors.containsKey(networkId);
     }
@@ -286,7 +292,7 @@ final class Overlays implements Closeable {
         return bridges.values();
     }
 
-    /// Removes all overlays from the kernel.
+    /// Removes all overlays, the host's ingress interface and the related routes from the kernel.
     void clear() throws IOException {
         for (Path file : Dataplane.listSorted(environment.overlaysDirectory())) {
             remove(file);

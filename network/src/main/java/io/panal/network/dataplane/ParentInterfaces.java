@@ -17,21 +17,24 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// The host's interfaces on which containers have macvlan or ipvlan interfaces. VLAN interfaces, and those for
-/// networks without a parent, are created here and marked by an alias; the host's own interfaces are not changed.
+/// Manages the parent interfaces of macvlan and ipvlan networks.
+///
+/// VLAN interfaces, and substitutes for networks without a parent, are created here and marked with an alias. The
+/// host's own interfaces are never changed.
 final class ParentInterfaces {
     private static final String INTERFACE_ALIAS = BridgeDevice.ALIAS_PREFIX + "parent";
 
     private final Netlink host;
     private final Map<String, ParentNetwork> networks = new LinkedHashMap<>();
-    /// Whether the wanted networks are known; before, no interface may be removed.
+    /// Records whether the desired networks have been set. Until then, no interface may be removed.
     private boolean hasDesiredState;
 
     ParentInterfaces(Netlink host) {
         this.host = host;
     }
 
-    /// Sets the wanted networks; [#reconcile] creates their interfaces.
+    /// Replaces the list of desired macvlan and ipvlan networks. The next [#reconcile] creates the parent
+    /// interfaces.
     void setDesired(List<ParentNetwork> desired) {
         networks.clear();
         desired.forEach(network -> networks.put(network.id(), network));
@@ -46,9 +49,9 @@ final class ParentInterfaces {
         return Optional.ofNullable(networks.get(networkId));
     }
 
-    /// Creates the missing interfaces, and removes those that Panal has created and that are not wanted any more.
+    /// Creates missing parent interfaces, and removes obsolete parents that Panal created.
     ///
-    /// @param problems receives a sentence for each interface that cannot be created
+    /// @param problems the list that receives a message for each interface that cannot be created
     void reconcile(List<String> problems, Deviations findings) throws IOException {
         if (hasDesiredState && findings.shouldRepair()) {
             removeObsoleteInterfaces();
@@ -127,9 +130,9 @@ final class ParentInterfaces {
                 : String.valueOf(refused.getMessage());
     }
 
-    /// Finds a network and creates its parent interface if needed.
+    /// Returns a macvlan or ipvlan network, after creating the parent interface if needed.
     ///
-    /// @throws IOException if that fails; the message is for users
+    /// @throws IOException if the network is unknown or the setup fails; the message is for users
     ParentNetwork ensureParent(String networkId) throws IOException {
         ParentNetwork desired = networks.get(networkId);
         if (desired == null) {
@@ -139,7 +142,7 @@ final class ParentInterfaces {
         return desired;
     }
 
-    /// Creates an interface on the network's parent in a task's namespace.
+    /// Creates a macvlan or ipvlan interface in a task's namespace, on top of the network's parent interface.
     void connect(ParentNetwork network, TaskEndpoint endpoint, OpenDescriptor into) throws IOException {
         int parent = Links.require(host, network.parent().device()).index();
         try {

@@ -19,17 +19,18 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
 
-/// Monitors the hosts of other nodes by ICMP echo. A host that fails gets no new connections after two to three
-/// seconds, even if the managers do not know yet.
+/// Detects failed nodes by ICMP echo. A failed node gets no new connections after two to three seconds, even
+/// before the managers detect the failure.
 ///
-/// Each node monitors for itself, because only its own connection to a host matters.
+/// Each node monitors independently, because only the node's own path to a peer matters.
 final class PeerMonitor implements Closeable {
     private static final System.Logger LOG = System.getLogger(PeerMonitor.class.getName());
-    /// The time for replies. A host that has not replied gets the next request at once.
+    /// The time to wait for ping replies. After a missed reply, the next ping follows immediately.
     private static final Duration REPLY_TIMEOUT = Duration.ofMillis(300);
-    /// Between a round with all replies and the next one.
+    /// The delay before the next ping round, after a round in which all hosts replied.
     private static final Duration ROUND_PAUSE = Duration.ofMillis(1700);
-    /// Limits requests to a thousand per second; with many hosts a round takes longer.
+    /// The minimum duration of a ping round per host, which limits pings to a thousand per second. With many
+    /// hosts, a round takes longer.
     private static final Duration TIME_PER_HOST = Duration.ofMillis(1);
 
     private final NetworkNamespace host;
@@ -38,34 +39,36 @@ final class PeerMonitor implements Closeable {
     private volatile Set<InetAddress> monitored = Set.of();
     private volatile Set<InetAddress> unresponsive = Set.of();
     private volatile boolean closed;
-    /// Used only by the thread.
+    /// Counts the missed pings of each host. Confined to the monitor thread.
     private final UnresponsiveHosts missedPings = new UnresponsiveHosts();
     private final DuplicateAddressCheck duplicateAddressCheck;
-    /// @param onChange called on the monitor's thread when [#unresponsive] or [#problem] has changed
+    /// Creates a monitor whose thread starts once there are hosts to ping.
+    ///
+    /// @param onChange the callback that runs on the monitor thread when [#unresponsive] or [#problem] has changed
     PeerMonitor(NetworkNamespace host, Runnable onChange) {
         this.host = host;
         this.onChange = onChange;
         duplicateAddressCheck = new DuplicateAddressCheck(host);
     }
 
-    /// Sets the hosts to monitor, and this node's own address.
+    /// Replaces the set of hosts to ping, and sets this node's address for duplicate address detection.
     void monitor(Set<InetAddress> hosts, InetAddress local) {
         duplicateAddressCheck.watch(local);
         monitor(hosts);
     }
-    /// Sets the hosts to monitor.
+    /// Replaces the set of hosts to ping, and starts the monitor thread if needed.
     void monitor(Set<InetAddress> hosts) {
         monitored = Set.copyOf(hosts);
         if (!monitored.isEmpty() && thread.getState() == Thread.State.NEW) {
             thread.start();
         }
     }
-    /// The monitored hosts that replied before and have stopped replying.
+    /// Returns the monitored hosts that used to reply to pings and have stopped replying.
     Set<InetAddress> unresponsive() {
         return unresponsive;
     }
 
-    /// Describes a problem with this node's own address for operators.
+    /// Returns a message for operators if another host uses this node's IP address.
     Optional<String> problem() {
         return duplicateAddressCheck.problem();
     }
@@ -95,8 +98,8 @@ final class PeerMonitor implements Closeable {
         }
     }
 
-    /// A host may have been configured to ignore pings. If it still answers a TCP connection, it has not
-    /// failed.
+    /// Clears the unresponsive state of hosts that still respond to a TCP connection attempt. Such a host has not
+    /// failed, but is configured to ignore pings.
     private void forgetHostsThatRefusePings() {
         Set<InetAddress> quiet = missedPings.hosts();
         if (quiet.isEmpty()) {
@@ -126,11 +129,13 @@ final class PeerMonitor implements Closeable {
         }
     }
 
+    /// Returns the desired wait for replies, extended if necessary to respect the ping rate limit.
     private static Duration roundDuration(Duration desired, int hosts) {
         Duration needed = TIME_PER_HOST.multipliedBy(hosts);
         return needed.compareTo(desired) > 0 ? needed : desired;
     }
 
+    /// Publishes the unresponsive hosts, and on a change logs the difference and invokes the callback.
     private void setUnresponsive(Set<InetAddress> hosts) {
         Set<InetAddress> before = unresponsive;
         if (hosts.equals(before)) {

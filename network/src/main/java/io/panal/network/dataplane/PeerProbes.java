@@ -27,15 +27,19 @@ import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// Tries the data path to other nodes. It connects through the ingress network to a closed port of each, whose
-/// kernel refuses: that proves the tunnel in both directions, and needs neither ICMP nor the other's daemon.
+/// Tests the overlay data path to other nodes, by connecting to a closed port of each node through the ingress
+/// network.
+///
+/// The remote kernel's refusal proves that the tunnel works in both directions, and requires neither ICMP nor the
+/// remote daemon.
 public final class PeerProbes {
-    /// The port of the discard service, which hardly any host offers.
+    /// The destination port of probes: the discard service, which is closed on almost every host.
     static final int PORT = 9;
 
-    /// Shorter than the second after which the kernel sends a lost packet again.
+    /// The timeout of a probe, shorter than the second after which the kernel would retransmit a lost packet.
     private static final int TIMEOUT_MILLIS = 900;
-    /// After one loss each peer gets so many probes, of which more than one must fail.
+    /// The number of probes sent to each peer after a lost probe. At least two must fail for a problem to be
+    /// reported.
     private static final int BURST_PROBES = 20;
 
     private static final String PACKET_LOSS_MESSAGE = "packets of overlay networks are lost between it and ";
@@ -43,10 +47,11 @@ public final class PeerProbes {
     private static final int IP_AND_UDP_BYTES = 28;
 
     private boolean sawLossLastTime;
-    /// Counts through the peers, of which one gets a large packet at each look.
+    /// The round-robin position of the peer that receives the next path MTU probe.
     private int mtuProbeIndex;
 
-    /// Takes some seconds if peers are silent. For one thread.
+    /// Probes the peers, and returns conditions for packet loss, a low path MTU or this node's isolation. Takes
+    /// some seconds if peers do not respond. Not thread-safe.
     public List<Condition> check(Surroundings around) {
         if (!sawLossLastTime && around.peers().stream().allMatch(peer -> reachesThroughOverlay(around.self(), peer))) {
             return around.peers().isEmpty() ? List.of() : checkPathMtu(around);
@@ -78,8 +83,10 @@ public final class PeerProbes {
         return found;
     }
 
-    /// On a path whose MTU is below that of its ends, connections open and then stall. Small packets in between
-    /// show that the size is the reason, and no firewall.
+    /// Returns a warning if full-size packets to the next peer are lost.
+    ///
+    /// If the path MTU is below the MTU of both ends, connections open and then stall. Small probes between the
+    /// large probes prove that the cause is the size, and not a firewall.
     private List<Condition> checkPathMtu(Surroundings around) {
         Surroundings.Peer peer = around.peers().get(mtuProbeIndex % around.peers().size());
         int large = overlayMtu() - IP_AND_UDP_BYTES;
@@ -96,7 +103,7 @@ public final class PeerProbes {
         return List.of();
     }
 
-    /// @return 0 without the ingress network
+    /// Returns the MTU of the host's ingress interface in bytes, or 0 without the ingress network.
     private static int overlayMtu() {
         try {
             return Integer.parseInt(Files.readString(Path.of("/sys/class/net", HostTable.INGRESS, "mtu"))
@@ -106,6 +113,8 @@ public final class PeerProbes {
         }
     }
 
+    /// Sends a datagram of the given size through the overlay, and returns whether a reply or an ICMP port
+    /// unreachable error comes back.
     private static boolean reachesByUdp(Surroundings.Peer self, Surroundings.Peer peer, int bytes) {
         try (var socket = new DatagramSocket(0, InetAddress.ofLiteral(self.tunnelled()))) {
             var packet = new DatagramPacket(new byte[bytes], bytes);
@@ -119,13 +128,16 @@ public final class PeerProbes {
         }
     }
 
+    /// Returns the advice for total packet loss: open the data path port if the peer's host is reachable, and
+    /// otherwise repair the route.
     private static String remedy(Surroundings around, Surroundings.Peer peer, boolean isHostReachable) {
         return isHostReachable
                 ? Remedy.OPEN_DATA_PATH.text(around.self().address(), peer.address(), around.dataPathPort())
                 : Remedy.REPAIR_ROUTE.text(around.self().address(), peer.address());
     }
 
-    /// If every link is bad, the fault is this node's.
+    /// Returns a critical condition that attributes packet loss towards all peers to this node. Returns empty for
+    /// a single peer, unless this node is cut off behind NAT.
     private static Optional<Condition> diagnoseIsolation(Surroundings around, List<Condition> links, boolean isAllLost) {
         if (isAllLost && !around.source().isEmpty()) {
             return Optional.of(Condition.critical(
@@ -145,7 +157,10 @@ public final class PeerProbes {
         return links.size() > 1 ? Optional.of(isolated) : Optional.empty();
     }
 
-    /// The own address keeps the packet from leaving by the default route while the overlay is missing.
+    /// Returns whether a TCP probe reaches a peer through the ingress network, or directly if either node has no
+    /// ingress address.
+    ///
+    /// Binding to the local ingress address keeps the packet off the default route while the overlay is missing.
     private static boolean reachesThroughOverlay(Surroundings.Peer self, Surroundings.Peer peer) {
         return (self.tunnelled().isEmpty() || peer.tunnelled().isEmpty())
                 ? isHostReachable(peer)
@@ -156,7 +171,8 @@ public final class PeerProbes {
         return probeTcpPort(peer.address(), peer.port()) != Candidacy.ProbeResult.SILENT;
     }
 
-    /// Opens a TCP connection to an IP address, and closes it.
+    /// Attempts a TCP connection to an IP address, and reports whether the port accepts, refuses or does not
+    /// respond within 900 ms.
     public static Candidacy.ProbeResult probeTcpPort(String address, int port) {
         return probeTcpPort(Optional.empty(), address, port);
     }

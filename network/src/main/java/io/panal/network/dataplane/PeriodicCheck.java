@@ -6,17 +6,18 @@ import java.io.Closeable;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
-/// Checks every few seconds whether another program has changed Panal's part of the kernel's configuration.
+/// Runs the check for network changes by other programs every few seconds, on a background thread.
 ///
-/// An idle check is cheap, because the kernel notifies of changes. Only after a change is everything compared.
+/// An idle check is cheap, because the kernel sends change notifications. A full comparison follows only after a
+/// change.
 final class PeriodicCheck implements Closeable {
-    /// Changes are repaired after about this time.
+    /// The time between two checks, and so roughly the delay until a change is repaired.
     static final Duration DEFAULT_INTERVAL = Duration.ofSeconds(3);
 
     private final Thread thread;
     private volatile boolean closed;
 
-    /// @param check runs on a separate thread
+    /// Creates, but does not start, the thread that runs `check` at the given interval.
     PeriodicCheck(Duration interval, Runnable check) {
         thread = LastingThreads.platform("repair").unstarted(() -> {
             while (!closed) {
@@ -30,7 +31,7 @@ final class PeriodicCheck implements Closeable {
         });
     }
 
-    /// Starts the thread, unless it runs.
+    /// Starts the periodic checks, unless already started.
     synchronized void start() {
         if (thread.getState() == Thread.State.NEW) {
             thread.start();

@@ -23,30 +23,35 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Sockets that reserve the published ports of this node, so that no other program uses them.
+/// Binds a socket to each published port of this node, so that no other program can use the port.
 ///
-/// The kernel redirects most connections before they reach these sockets. IPv6 connections to `::1`, and all IPv6
-/// connections while tasks have no IPv6 address, do arrive here; their bytes are relayed to 127.0.0.1. IPv4
-/// connections to a task that has only IPv6 addresses, and those to a port on one IPv6 address, are relayed
-/// to the task.
+/// The kernel redirects most connections before these sockets are reached. The remaining connections are relayed:
+///
+/// - to 127.0.0.1: IPv6 connections to `::1`, and all IPv6 connections while the tasks have no IPv6 address;
+/// - directly to a task: IPv4 connections to an IPv6-only task, and connections to a port published on a single
+///   IPv6 address.
 final class PortReservations implements Closeable {
     private static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
 
     private final NetworkNamespace host;
     private final Map<HostPortKey, Closeable> sockets = new TreeMap<>();
-    /// Who has the wanted ports that could not be reserved. Finding out reads the files of all processes.
+    /// The program that occupies each desired port that could not be reserved. Cached, because the lookup reads
+    /// the files of all processes.
     private final Map<HostPortKey, String> owners = new TreeMap<>();
 
     private final AtomicInteger roundRobinCounter = new AtomicInteger();
 
-    /// The tasks to which clients are relayed directly, by their ports.
+    /// The task addresses to which connections are relayed directly instead of through 127.0.0.1, by published
+    /// port.
     private volatile Map<HostPortKey, List<InetSocketAddress>> directRelayTargets = Map.of();
 
     PortReservations(NetworkNamespace host) {
         this.host = host;
     }
 
-    /// Reserves a port, unless it is reserved already.
+    /// Binds a socket to a port, unless the port is already reserved.
+    ///
+    /// @throws PortTakenException if the port is in use, or the host lacks the port's address
     void reserve(HostPortKey port) throws IOException {
         if (sockets.containsKey(port)) {
             return;
@@ -76,7 +81,8 @@ final class PortReservations implements Closeable {
                         .orElse("another program"));
     }
 
-    /// As [#reserve], for a port that remains wanted if it is in use; [#reserveFreed] then tries it again.
+    /// Reserves a port like [#reserve]. If the port is in use, also remembers the port so that [#reserveFreed]
+    /// retries.
     void reserveOrAwait(HostPortKey port) throws IOException {
         try {
             reserve(port);
@@ -88,9 +94,9 @@ final class PortReservations implements Closeable {
         }
     }
 
-    /// Reserves the awaited ports that have become free.
+    /// Retries the reservation of the ports that other programs occupied.
     ///
-    /// @return whether there was one
+    /// @return whether any port was reserved
     boolean reserveFreed() throws IOException {
         boolean any = false;
         for (HostPortKey port : List.copyOf(owners.keySet())) {
@@ -108,7 +114,7 @@ final class PortReservations implements Closeable {
         }
     }
 
-    /// Sets the tasks to which clients are relayed directly.
+    /// Sets, for each port, the task addresses to which accepted connections are relayed directly.
     void relayTo(Map<HostPortKey, List<InetSocketAddress>> tasks) {
         directRelayTargets = Map.copyOf(tasks);
     }
@@ -117,7 +123,7 @@ final class PortReservations implements Closeable {
         return sockets.containsKey(port);
     }
 
-    /// Releases all other ports.
+    /// Releases every reserved port that is not in the given set.
     void retainOnly(Set<HostPortKey> desired) throws IOException {
         owners.keySet().retainAll(desired);
         Set<HostPortKey> gone = new TreeSet<>(sockets.keySet());
@@ -139,7 +145,8 @@ final class PortReservations implements Closeable {
         retainOnly(Set.of());
     }
 
-    /// Only the socket is made inside the namespace, because no thread can be started there.
+    /// Binds a socket to a port in the host's namespace, and starts a relay for TCP. Only the socket is created
+    /// inside the namespace, because no thread can be started there.
     private Closeable open(HostPortKey port) throws IOException {
         return switch (port.protocol()) {
             case UDP -> {
@@ -160,8 +167,10 @@ final class PortReservations implements Closeable {
                 : new InetSocketAddress(port.port());
     }
 
-    /// Where to relay a client; empty rejects it. An IPv4 client arrives only if its port leads nowhere; relaying
-    /// it to 127.0.0.1 would be a loop.
+    /// Returns the address to which a client is relayed, or empty to reject the client.
+    ///
+    /// Apart from direct relays, an IPv4 client arrives only if the port has no task, and relaying to 127.0.0.1
+    /// would cause a loop.
     private Optional<InetSocketAddress> relayTarget(SocketChannel client, HostPortKey port) throws IOException {
         List<InetSocketAddress> tasks = directRelayTargets.getOrDefault(port, List.of());
         if (!tasks.isEmpty()) {
@@ -176,8 +185,10 @@ final class PortReservations implements Closeable {
                 : Optional.empty();
     }
 
+    /// A callback that binds a TCP or UDP channel to a local address.
     @FunctionalInterface
     private interface Binding {
+        /// Binds the channel to the reserved port. The result is ignored.
         Object bind() throws IOException;
     }
 

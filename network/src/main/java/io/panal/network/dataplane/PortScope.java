@@ -12,14 +12,18 @@ import io.panal.kernel.netfilter.Protocol;
 import io.panal.network.plan.HostPortKey;
 import java.util.List;
 
-/// The addresses on which a port is published. Each scope has its own maps in the host's table, and the keys of ports
-/// on one address begin with that address.
+/// Distinguishes ports published on all host addresses from ports published on a single IPv4 or IPv6 address.
+///
+/// Each scope has separate maps in the host's nf_tables table. For a single address, the map keys begin with that
+/// address.
 enum PortScope {
     ALL("", 0),
     ONE_IPV4("_on4", 1),
     ONE_IPV6("_on6", 4);
 
+    /// The suffix of this scope's set, map and chain names.
     private final String suffix;
+    /// The number of 32-bit nf_tables registers that the address occupies in a key.
     private final int addressRegisters;
 
     PortScope(String suffix, int addressRegisters) {
@@ -42,37 +46,38 @@ enum PortScope {
         return this != ONE_IPV4;
     }
 
-    /// The map from a port to the chain that balances its tasks.
+    /// Returns the name of the verdict map from a published port to the port's load-balancing chain.
     String publishedMapName() {
         return "published" + suffix;
     }
 
-    /// The set of ports without tasks.
+    /// Returns the name of the set of published ports that have no task, and so reject connections.
     String closedSetName() {
         return "closed" + suffix;
     }
 
-    /// The set of ports that the firewall opens to everybody.
+    /// Returns the name of the set of ports that the firewall opens to everybody.
     String openSetName() {
         return "open" + suffix;
     }
 
-    /// The map from a port and a slot to a task's IPv4 address and port.
+    /// Returns the name of the map from a port and a load-balancing slot to a task's IPv4 address and port.
     String ipv4SlotMapName(Protocol protocol) {
         return protocol.word() + "4" + suffix;
     }
 
-    /// The map from a port and a slot to a task's IPv6 address and port.
+    /// Returns the name of the map from a port and a load-balancing slot to a task's IPv6 address and port.
     String ipv6SlotMapName(Protocol protocol) {
         return protocol.word() + "6" + suffix;
     }
 
-    /// How the names of its balancing chains begin.
+    /// Returns the name prefix of this scope's load-balancing chains.
     String chainNamePrefix(Protocol protocol) {
         return protocol.word() + suffix;
     }
 
-    /// The types of a key: the address, if this scope has one, and two more.
+    /// Returns the field types of a concatenated nf_tables key: the address type for a single-address scope,
+    /// followed by the two given types.
     List<Nftables.Type> keyTypes(Nftables.Type first, Nftables.Type second) {
         return switch (this) {
             case ALL -> List.of(first, second);
@@ -81,7 +86,8 @@ enum PortScope {
         };
     }
 
-    /// The parts of a [slot's key][#slotKey].
+    /// Returns the fields of a [load-balancing map key][#slotKey]: the destination address if needed, the port and
+    /// the slot number.
     List<Field> slotFields(Protocol protocol) {
         return switch (this) {
             case ALL -> List.of(Field.port(protocol), Field.SLOT);
@@ -90,15 +96,19 @@ enum PortScope {
         };
     }
 
-    /// Loads `protocol . port` of a packet, after its destination address if this scope has one.
+    /// Returns the expressions that load a packet's `protocol . port` key, preceded by the destination address for
+    /// a single-address scope.
     Expression[] portKey() {
         return all(
                 loadDestinationAddress(),
                 group(Expression.load(Expression.Meta.PROTOCOL, FIRST + addressRegisters), loadDestinationPort(addressRegisters + 1)));
     }
 
-    /// Loads `port . slot` in the same way, and takes the slots in turn. The protocol is known by then, but `nft`
-    /// loads a listed rule that changes a port only if the rule names it.
+    /// Returns the expressions that load the key `port . slot`, preceded by the destination address for a
+    /// single-address scope. The slot is selected round-robin.
+    ///
+    /// The protocol match is redundant, but `nft` can reload a listed rule that rewrites a port only if the rule
+    /// names the protocol.
     Expression[] slotKey(Protocol protocol, int slots) {
         return all(
                 Expression.isProtocol(protocol),

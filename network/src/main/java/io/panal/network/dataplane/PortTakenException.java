@@ -3,14 +3,16 @@ package io.panal.network.dataplane;
 import io.panal.network.plan.HostPortKey;
 import java.io.IOException;
 
-/// A port of this node is in use. The message names the program that uses it.
+/// Signals that a host port cannot be published, because the port is in use or the host lacks the address. The
+/// message names the program that uses the port.
 public final class PortTakenException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    /// Docker's words, which some programs search for before they try another port; empty for an unknown
-    /// address.
+    /// Docker's "port is already allocated" wording, which some clients search for before trying another port;
+    /// empty if the host lacks the address.
     private final String dockerMessagePrefix;
 
+    /// The description of the program that uses the port; empty if the host lacks the address.
     private final String owner;
 
     private PortTakenException(String reason) {
@@ -19,7 +21,7 @@ public final class PortTakenException extends IOException {
         dockerMessagePrefix = "";
     }
 
-    /// The message for users of Docker.
+    /// Returns the error message for Docker clients, which begins with Docker's wording if the port is in use.
     public String dockerMessage() {
         return dockerMessagePrefix + getMessage();
     }
@@ -28,7 +30,7 @@ public final class PortTakenException extends IOException {
         return owner;
     }
 
-    /// Whether no interface of this node has the port's address.
+    /// Returns whether binding failed because no interface of this node has the port's address.
     boolean isAddressMissing() {
         return dockerMessagePrefix.isEmpty();
     }
@@ -39,7 +41,9 @@ public final class PortTakenException extends IOException {
                         .formatted(port.address(), port.port(), port.protocol().word()));
     }
 
-    /// @param owner who uses it
+    /// Creates the exception for a port that is in use.
+    ///
+    /// @param owner a description of the program that uses the port
     PortTakenException(HostPortKey port, String owner) {
         super("port %d/%s is already in use on this node by %s"
                 .formatted(port.port(), port.protocol().word(), owner));

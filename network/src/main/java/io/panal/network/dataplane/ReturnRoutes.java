@@ -8,17 +8,18 @@ import java.io.IOException;
 import java.util.Comparator;
 import java.util.Optional;
 
-/// Adds routes for replies to clients in the ingress subnet.
+/// Sets up policy routing for replies to external clients whose addresses overlap the ingress subnet.
 ///
-/// The host's own route for that subnet leads into the overlay. Replies to clients outside the overlay carry a mark,
-/// by which they take the route that the host would use without the overlay.
+/// The host's normal route for that subnet leads into the overlay. Replies to external clients carry a packet
+/// mark, which selects the route that the host would use without the overlay.
 final class ReturnRoutes {
-    /// The routing table has the same number.
+    /// The packet mark of replies to external clients, and also the number of the routing table for these replies.
     static final int MARK = 0x70616e61;
 
     private ReturnRoutes() {}
 
-    /// Adds or updates the route. Safe to repeat.
+    /// Routes marked replies through the gateway that the host would use for the ingress subnet without the
+    /// overlay. Idempotent.
     static void reconcile(Netlink route, Cidr ingress) throws IOException {
         int ingressLink = Links.require(route, HostTable.INGRESS).index();
         Optional<Routes.GatewayRoute> outside = Routes.gatewayRoutes(route).stream()

@@ -11,17 +11,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The published ports of containers on bridges in the gateway mode `routed`. In such a family of addresses a port
-/// is open at the container's own address, and not at the host's.
+/// The published ports of containers on bridges with the gateway mode `routed`. In a routed address family, a port
+/// is open at the container's address instead of the host's address.
 ///
-/// @param open ports of containers, with their addresses
-/// @param closed ports of this host that serve only the other family
+/// @param open the container ports to accept, with the container addresses
+/// @param closed the host ports that serve only the other address family
 record RoutedPorts(List<HostPortKey> open, List<RejectedPort> closed) {
     RoutedPorts {
         open = List.copyOf(open);
         closed = List.copyOf(closed);
     }
 
+    /// A host port that rejects connections in the address family for which the container is routed.
+    ///
+    /// @param ipv6 whether the rejected family is IPv6
     record RejectedPort(HostPortKey port, boolean ipv6) {}
 
     static RoutedPorts of(List<TaskPlan> tasks, Bridges bridges) {
@@ -49,13 +52,16 @@ record RoutedPorts(List<HostPortKey> open, List<RejectedPort> closed) {
                 .toList();
     }
 
-    /// The address to which the host's ports of a task lead: its IPv6 address if its IPv4 address is routed.
+    /// Returns the task address to which the task's host ports are redirected. If IPv4 is in `routed` mode, this
+    /// is the IPv6 address.
     static Optional<InetAddress> dnatAddress(TaskPlan plan, Bridges bridges) {
         return routedAddress(plan, false, bridges).isPresent()
                 ? plan.outboundBridgeEndpoint(true).flatMap(endpoint -> endpoint.routableAddress(true))
                 : plan.hostPortAddress();
     }
 
+    /// Returns a task's address in the given family if the task's outbound bridge is in `routed` mode, or empty
+    /// otherwise.
     private static Optional<InetAddress> routedAddress(TaskPlan plan, boolean ipv6, Bridges bridges) {
         return plan.outboundBridgeEndpoint(ipv6)
                 .filter(endpoint -> plan.gatewayAddress().isEmpty() && isRouted(endpoint, ipv6, bridges))

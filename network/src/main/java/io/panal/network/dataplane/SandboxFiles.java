@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Builds a task's `resolv.conf`, its lines of the hosts file, and the description of its interfaces.
+/// Builds a task's [Sandbox]: the `resolv.conf`, the `/etc/hosts` lines and the list of interfaces.
 final class SandboxFiles {
     private static final String RESOLVER = "127.0.0.11";
 
@@ -59,7 +59,7 @@ final class SandboxFiles {
                 .toList();
     }
 
-    /// A hostname with a domain is also known without it.
+    /// Returns the host name for an `/etc/hosts` line, followed by the short name if the host name has a domain.
     private static String withShortName(String hostname) {
         int dot = hostname.indexOf('.');
         return dot > 0 ? hostname + " " + hostname.substring(0, dot) : hostname;

@@ -20,41 +20,47 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 
-/// Ends connections to endpoints that no longer exist, so that clients do not wait for them. It also deletes
-/// conntrack entries that are older than the service they should lead to.
+/// Terminates connections to endpoints that no longer exist, so that clients do not hang. Also deletes conntrack
+/// entries that predate the target service.
 ///
-/// An endpoint that only stops getting new connections keeps its old ones. The kernel searches the table of all
-/// namespaces for each request, so a separate thread handles all pending requests together.
+/// An endpoint that merely stops receiving new connections keeps the established connections. For each request the
+/// kernel scans the conntrack table of all namespaces, so a background thread processes all pending requests as a
+/// batch.
 final class StaleConnectionCleaner {
     private static final System.Logger LOG = System.getLogger(StaleConnectionCleaner.class.getName());
-    /// The probes may be lost, so each is repeated.
+    /// The number of TCP probes sent to each remote client of a removed endpoint, because a probe may be lost.
     private static final int PROBE_ATTEMPTS = 3;
     private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Map<ConntrackTable, Predicate<InetAddress>> pendingDeadAddresses = new HashMap<>();
+    /// The pending requests of [#deleteMisdirected]: the entries to delete from each conntrack table.
     private final Map<ConntrackTable, Predicate<Conntrack.Connection>> pendingMisdirected = new HashMap<>();
+    /// Records that the warning about a kernel that cannot abort sockets has been logged.
     private final AtomicBoolean cannotAbort = new AtomicBoolean();
     private boolean isWorkerRunning;
 
-    /// The conntrack entries of a namespace.
+    /// A handle for the conntrack table of a network namespace.
     ///
-    /// @param netfilter a socket for them
-    /// @param isHost whether it is the host's, through which clients on other machines connect
+    /// @param netfilter a netfilter socket in the namespace
+    /// @param isHost whether this is the host's namespace, through which clients on other machines connect
     record ConntrackTable(Netlink netfilter, NetworkNamespace namespace, boolean isHost) {}
 
-    /// Ends the connections to some addresses, on another thread.
+    /// Asynchronously terminates, in each conntrack table, the connections whose server address matches the
+    /// predicate.
     void endConnections(Map<ConntrackTable, Predicate<InetAddress>> addresses) {
         enqueue(() -> addresses.forEach((table, which) -> pendingDeadAddresses.merge(table, which, Predicate::or)));
     }
 
-    /// Deletes conntrack entries that lead to no task, on another thread. The kernel chooses a task
-    /// only for a connection's first packet. Without this, packets that began before the service existed
-    /// would never reach it, and each of them would keep the entry alive.
+    /// Asynchronously deletes conntrack entries that lead to no task.
+    ///
+    /// The kernel selects a task only for a connection's first packet. A flow that began before the service
+    /// existed would otherwise never reach the service, and each packet would keep the stale entry alive.
     void deleteMisdirected(Map<ConntrackTable, Predicate<Conntrack.Connection>> connections) {
         enqueue(() -> connections.forEach((table, which) -> pendingMisdirected.merge(table, which, Predicate::or)));
     }
 
+    /// Adds to the pending requests under the lock, and starts the worker thread if needed.
     private void enqueue(Runnable addition) {
         try (var _ = HeldLock.lock(lock)) {
             addition.run();
@@ -76,7 +82,10 @@ final class StaleConnectionCleaner {
         }
     }
 
-    /// Requests that are handled together.
+    /// The pending cleanup requests that the worker thread processes together.
+    ///
+    /// @param dead the addresses of removed endpoints, by conntrack table
+    /// @param misdirected the entries that lead to no task, by conntrack table
     private record CleanupBatch(
             Map<ConntrackTable, Predicate<InetAddress>> dead,
             Map<ConntrackTable, Predicate<Conntrack.Connection>> misdirected) {
@@ -85,8 +94,10 @@ final class StaleConnectionCleaner {
         }
     }
 
+    /// A cleanup of a single conntrack table, whose failure must not stop the worker thread.
     @FunctionalInterface
     private interface CleanupStep {
+        /// Removes the stale connections from the conntrack table.
         void run() throws IOException;
     }
 
@@ -102,8 +113,10 @@ final class StaleConnectionCleaner {
         }
     }
 
-    /// Aborts the sockets of clients in the table's namespace. Clients on other machines get a probe; as the
-    /// conntrack entry is deleted, their answer counts as a new connection, and is rejected with a reset.
+    /// Terminates connections by aborting local client sockets and deleting the conntrack entries.
+    ///
+    /// A client on another machine receives a TCP probe. With the conntrack entry deleted, the client's reply
+    /// counts as a new connection, and is rejected with a reset.
     private void endConnections(ConntrackTable table, List<Conntrack.Connection> connections) throws IOException {
         if (connections.isEmpty()) {
             return;
@@ -122,6 +135,8 @@ final class StaleConnectionCleaner {
         }
     }
 
+    /// Aborts the client socket of a connection. Returns false if the socket is not local, or the kernel cannot
+    /// abort sockets.
     private boolean abort(TcpSockets sockets, Conntrack.Connection connection) throws IOException {
         try {
             return sockets.abort(connection.client(), connection.destination());
@@ -139,6 +154,7 @@ final class StaleConnectionCleaner {
         }
     }
 
+    /// Sends TCP probes to remote clients of removed endpoints, to provoke a reply that the kernel resets.
     private static void probeRemoteClients(NetworkNamespace host, List<Conntrack.Connection> connections) {
         try (TcpProbes probes = TcpProbes.open(host)) {
             for (int round = 0; round < PROBE_ATTEMPTS; round++) {
@@ -152,7 +168,7 @@ final class StaleConnectionCleaner {
         }
     }
 
-    /// Takes all pending requests; the thread ends if there are none.
+    /// Removes and returns all pending requests. If there are none, marks the worker thread as stopped.
     private CleanupBatch takePending() {
         try (var _ = HeldLock.lock(lock)) {
             CleanupBatch taken = new CleanupBatch(new HashMap<>(pendingDeadAddresses), new HashMap<>(pendingMisdirected));

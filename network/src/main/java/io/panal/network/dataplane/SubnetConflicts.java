@@ -16,16 +16,17 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Finds addresses and routes of other programs that overlap Panal's subnets, so that packets go to a wrong
+/// Finds other programs' addresses and routes that overlap Panal's subnets, and so divert packets to the wrong
 /// interface.
 final class SubnetConflicts {
     private SubnetConflicts() {}
 
-    /// An address or route of an interface that does not belong to Panal.
+    /// An address or route on an interface that does not belong to Panal.
     ///
-    /// @param kind `address` or `route`, as in the commands of `ip`
+    /// @param kind the keyword `address` or `route`, as in `ip` commands
     private record ForeignPrefix(String kind, Cidr network, String device) {
-        /// Whether packets for a subnet go there: the longest prefix wins, and a local address always does.
+        /// Returns whether this address or route captures packets meant for a subnet. The longest prefix wins,
+        /// and a local address always wins.
         boolean divertsTrafficOf(Cidr subnet) {
             return subnet.contains(network.address())
                     && (kind.equals("address") || network.prefix() >= subnet.prefix());
@@ -38,7 +39,7 @@ final class SubnetConflicts {
         }
     }
 
-    /// The IPv4 subnets in which this host has an interface of Panal, by interface.
+    /// Returns the IPv4 subnet of each of Panal's interfaces in the host's namespace, by interface name.
     static Map<String, Cidr> panalSubnets(Optional<NetworkState> state, Optional<Cidr> gateway, List<BridgeNetwork> bridges) {
         Map<String, Cidr> subnets = new TreeMap<>();
         gateway.ifPresent(address -> subnets.put(HostTable.GATEWAY, address));
@@ -53,9 +54,9 @@ final class SubnetConflicts {
         return subnets;
     }
 
-    /// A sentence for each conflict, which says what to do.
+    /// Returns a message with a remedy for each address or route that conflicts with Panal's subnets.
     ///
-    /// @param panalSubnets subnets by the interface that leads to them
+    /// @param panalSubnets the subnets, by interface name
     static List<String> problems(Netlink route, Map<String, Cidr> panalSubnets) throws IOException {
         List<ForeignPrefix> prefixes = listForeignPrefixes(route, panalSubnets.keySet());
         return panalSubnets.entrySet().stream()

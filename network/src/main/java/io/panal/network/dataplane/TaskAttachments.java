@@ -27,8 +27,8 @@ import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
 
-/// Attaches tasks to their networks and detaches them. Holds the data plane's lock, except while the kernel creates
-/// or removes a namespace.
+/// Attaches tasks to networks, and detaches tasks. Holds the data plane's lock, except while the kernel creates or
+/// removes a namespace.
 final class TaskAttachments {
     static final KernelSettings.Setting FORWARDING = new KernelSettings.Setting("ipv4/ip_forward", "1");
 
@@ -42,14 +42,16 @@ final class TaskAttachments {
     private final Netlink netfilter;
     private final ReentrantLock lock;
     private Optional<NetworkState> state = Optional.empty();
-    /// Whether the endpoints of the ingress network have [IPv6 aliases][Ipv6Aliases].
+    /// Records whether the endpoints of the ingress network have [IPv6 aliases][Ipv6Aliases].
     private boolean hasAliases;
-    /// Whether the last state brought the aliases back.
+    /// Records that the latest desired state has IPv6 aliases and the previous state had none.
     private boolean wereAliasesReenabled;
 
+    /// Records whether the host's nf_tables table had the rules of a previous daemon at startup.
     private boolean hasInheritedTable;
 
-    /// The parts of the host's network that tasks are connected to.
+    /// Bundles the components that manage the host's side of task networking: bridges, veth pairs, ports, filters
+    /// and sysctls.
     record Devices(
             KernelSettings settings,
             Ipv6AliasRoutes aliasRoutes,
@@ -59,19 +61,21 @@ final class TaskAttachments {
             VethPairs vethPairs,
             NodePorts ports,
             TaskFilters filters) {
-        /// Finds a network of this host alone.
+        /// Finds a bridge, macvlan or ipvlan network of this host by ID.
         Optional<HostNetwork> hostNetwork(String networkId) {
             return bridges.find(networkId).<HostNetwork>map(bridge -> bridge).or(() -> parents.find(networkId));
         }
 
-        /// Enables IPv4 forwarding on this host.
+        /// Sets `net.ipv4.ip_forward` to 1 on this host.
         void enableForwarding(Deviations findings) throws IOException {
             settings.reconcile(List.of(FORWARDING), true, findings);
         }
 
-        /// Makes the host's conntrack keep half-closed connections as long as a task's does.
+        /// Raises the host's conntrack timeout for half-closed connections to the value used in task
+        /// namespaces, if the host performs NAT for containers.
         ///
-        /// The setting applies to the whole host, so a value that its administrator has chosen stays.
+        /// The sysctl applies to the whole host, so a non-default value that the administrator has set is
+        /// kept.
         void extendHalfClosedTimeout() throws IOException {
             KernelSettings.Setting timeout = KernelSettings.HALF_CLOSED_TIMEOUT;
             boolean translatesAddresses =
@@ -82,8 +86,10 @@ final class TaskAttachments {
         }
     }
 
-    /// @param netfilter a socket for the host's conntrack entries
-    /// @param lock the lock of the data plane
+    /// Creates the attachment logic on top of the data plane's components, with no desired state yet.
+    ///
+    /// @param netfilter a socket for the host's conntrack table
+    /// @param lock the data plane's lock
     TaskAttachments(
             Dataplane.Environment environment,
             Devices devices,
@@ -99,17 +105,17 @@ final class TaskAttachments {
         this.lock = lock;
     }
 
-    /// Forgets the wanted state, as at the daemon's start.
+    /// Discards the desired network state, as at daemon startup.
     ///
-    /// @param isTableInherited whether the host's table still has the rules of an earlier daemon, which remain
-    ///     until a new state comes
+    /// @param isTableInherited whether the host's table still has a previous daemon's rules, which remain until a
+    ///     new state arrives
     void reset(boolean isTableInherited) {
         state = Optional.empty();
         hasAliases = false;
         hasInheritedTable = isTableInherited;
     }
 
-    /// Sets the wanted state of the cluster's networks; changes nothing in the kernel.
+    /// Stores the desired state of the cluster's networks, without changing the kernel.
     void setDesired(NetworkState desired) {
         state = Optional.of(desired);
         boolean had = hasAliases;
@@ -131,7 +137,8 @@ final class TaskAttachments {
         tasks.updateDnsNames(state, hostNetworks);
     }
 
-    /// A failure is reported and tried again by the next check.
+    /// Updates the tasks' anti-spoofing and ingress port filters. Ignores failures, which the next drift check
+    /// reports and retries.
     void reconcileFilters() {
         state.ifPresent(now -> devices.filters().reconcile(now, tasks, new ArrayList<>(), Deviations.forUpdate()));
     }
@@ -139,13 +146,13 @@ final class TaskAttachments {
     void endDeadConnections() {
         tasks.endDeadConnections(state, hostConntrackTable());
     }
-    /// The conntrack entries of the host's namespace.
+    /// Returns a handle for the conntrack table of the host's namespace.
     private StaleConnectionCleaner.ConntrackTable hostConntrackTable() {
         return new StaleConnectionCleaner.ConntrackTable(netfilter, environment.host(), true);
     }
 
-    /// Whether this daemon may replace the host's table: after a restart the earlier daemon's table is more
-    /// complete until the first state comes.
+    /// Returns whether this daemon may rewrite the host's nf_tables table. After a restart, the previous daemon's
+    /// table is more complete until the first desired state arrives.
     boolean mayReplaceTable() {
         return state.isPresent() || !hasInheritedTable;
     }
@@ -162,7 +169,8 @@ final class TaskAttachments {
         }
     }
 
-    /// Configures the routes to [IPv6 aliases][Ipv6Aliases], by which IPv6 clients reach published ports.
+    /// Configures the host's routes to the tasks' [IPv6 aliases][Ipv6Aliases], through which IPv6 clients reach
+    /// published ports.
     void reconcileAliasRoutes(List<String> problems, Deviations findings) {
         try {
             devices.aliasRoutes()
@@ -176,11 +184,11 @@ final class TaskAttachments {
         }
     }
 
-    /// Prepares a task's network. If the task already has a network, it is kept and changed: the task leaves the
-    /// networks that are not wanted any more, and joins new ones.
+    /// Creates a task's network namespace and connects the task to the desired networks. If the task is already
+    /// attached, the namespace is kept, and the task leaves obsolete networks and joins new networks.
     ///
-    /// @throws PortTakenException if one of its host ports is in use
-    /// @throws IOException if the network cannot be prepared; the message is for users, and nothing remains
+    /// @throws PortTakenException if a host port of the task is in use
+    /// @throws IOException if the setup fails; the message is for users, and the partial setup is removed
     Sandbox attach(TaskNetwork desired) throws IOException {
         Optional<Sandbox> changed = tryUpdateInPlace(desired);
         if (changed.isPresent()) {
@@ -196,7 +204,8 @@ final class TaskAttachments {
         return sandbox(preparation.plan());
     }
 
-    /// Changes the network of a running task; empty if the task has none, or if it cannot be changed.
+    /// Updates the networks of an attached task within the existing namespace. Returns empty if the task is not
+    /// attached, or the change requires a new namespace.
     private Optional<Sandbox> tryUpdateInPlace(TaskNetwork desired) throws IOException {
         try (var _ = HeldLock.lock(lock)) {
             Optional<TaskPlan> now = tasks.find(desired.taskId());
@@ -211,6 +220,8 @@ final class TaskAttachments {
         }
     }
 
+    /// Disconnects a running task from removed networks, connects added networks, and returns the new plan. A
+    /// failure rolls back the additions only.
     private TaskPlan reconnect(TaskPlan before, TaskNetwork desired, TaskNamespace namespace) throws IOException {
         boolean needsGateway = before.gatewayAddress().isEmpty() && needsGatewayBridge(desired);
         TaskPlan next = before.withNetworks(
@@ -259,17 +270,21 @@ final class TaskAttachments {
         return next;
     }
 
-    /// The network of a task, if it is ready.
+    /// Returns a task's network sandbox, or empty unless the task is fully attached.
     Optional<Sandbox> findSandbox(String taskId) {
         try (var _ = HeldLock.lock(lock)) {
             return tasks.find(taskId).map(this::sandbox);
         }
     }
 
-    /// The state between the two locked steps of an attach. The kernel works without the lock meanwhile.
+    /// The data passed between the two locked phases of attaching a task. In between, the namespace is created
+    /// without the lock.
+    ///
+    /// @param sharedNetworks the IDs of the networks in which another local task has the same address
     private record Preparation(
             TaskPlan plan, Map<String, VethPairs.Connector> connectors, Set<String> sharedNetworks) {}
 
+    /// Runs the first locked phase of attaching a task: reserves ports and addresses, and saves the plan.
     private Preparation prepare(TaskNetwork desired) throws IOException {
         try (var _ = HeldLock.lock(lock)) {
             detach(desired.taskId());
@@ -289,6 +304,7 @@ final class TaskAttachments {
         }
     }
 
+    /// Reserves a task's host ports and, if needed, a gateway bridge address, and returns the resulting plan.
     private TaskPlan allocatePlan(TaskNetwork desired) throws IOException {
         boolean needsGateway = needsGatewayBridge(desired);
         if (needsGateway && state.isEmpty()) {
@@ -308,7 +324,8 @@ final class TaskAttachments {
         return state.flatMap(NetworkState::ingress).map(OverlayNetwork::id);
     }
 
-    /// Whether the task needs the gateway bridge, because none of its networks gives it the access that it needs.
+    /// Returns whether a task needs the gateway bridge, because no other network provides the task's outbound
+    /// access or host ports.
     private boolean needsGatewayBridge(TaskNetwork desired) {
         boolean throughIngress = desired.isInMesh(ingressId());
         boolean isOnBridge = desired.attachments().stream()
@@ -322,7 +339,7 @@ final class TaskAttachments {
         return needsAccess && !throughIngress && !isOnBridge;
     }
 
-    /// Disconnects standalone containers from all overlays; they continue to run.
+    /// Disconnects standalone containers from all overlays, without stopping the containers.
     void leaveOverlays() throws IOException {
         for (TaskPlan plan : tasks.readyPlans()) {
             Set<String> overlays = plan.endpoints().stream()
@@ -347,6 +364,8 @@ final class TaskAttachments {
         return TaskNamespace.create(path, plan, connection, outboundRoutes(plan));
     }
 
+    /// Runs the last locked phase of attaching a task: registers the task, and updates filters, DNS, load
+    /// balancing and published ports.
     private void finish(Preparation preparation, TaskNamespace namespace) throws IOException {
         TaskPlan plan = preparation.plan();
         try (var _ = HeldLock.lock(lock)) {
@@ -372,7 +391,8 @@ final class TaskAttachments {
         }
     }
 
-    /// The default routes of a task; empty if it has no access to the outside.
+    /// Returns a task's default routes, through the gateway bridge, a host-local network or the ingress network.
+    /// Returns empty if the task has no outbound access.
     Optional<TaskNamespace.OutboundRoutes> outboundRoutes(TaskPlan plan) {
         if (plan.gatewayAddress().isPresent()) {
             TaskPlan.NextHop hop =
@@ -407,7 +427,8 @@ final class TaskAttachments {
                 Ipv6Aliases.of(address.address()), new TaskPlan.NextHop(Ipv6Aliases.linkLocalNextHop(hop.gateway()), hop.device()));
     }
 
-    /// Configures the IPv6 aliases of tasks that an earlier daemon has attached.
+    /// Configures the IPv6 aliases in existing task namespaces, such as the namespaces that a previous daemon
+    /// created.
     void configureAliases(List<String> problems) {
         tasks.configureAliases(this::outboundRoutes, wereAliasesReenabled, problems);
     }
@@ -418,7 +439,8 @@ final class TaskAttachments {
                 plan, namespace, outboundRoutes(plan), environment.upstreamDnsServers().values("search"));
     }
 
-    /// Removes a task's network. Safe to repeat.
+    /// Removes a task's network namespace, releases addresses and ports, and terminates connections to the task.
+    /// Idempotent.
     void detach(String taskId) throws IOException {
         try (var _ = HeldLock.lock(lock)) {
             Optional<TaskPlan> plan = tasks.find(taskId);
@@ -429,7 +451,7 @@ final class TaskAttachments {
         }
     }
 
-    /// Reverts what an attach has done.
+    /// Removes the interfaces, namespace and reservations of a task whose attachment failed.
     private void rollBackAttach(TaskPlan plan) throws IOException {
         try (var _ = HeldLock.lock(lock)) {
             Path namespace = environment.namespacesDirectory().resolve(plan.task().taskId());
@@ -438,7 +460,9 @@ final class TaskAttachments {
         }
     }
 
-    /// The kernel removes the veth pairs together with the namespace, many at a time, so the caller need not wait.
+    /// Unregisters a task, and releases the task's namespace, addresses, ports and DNS names.
+    ///
+    /// The kernel deletes the veth pairs in batches together with the namespace, so the caller need not wait.
     private void releaseTask(TaskPlan plan) throws IOException {
         tasks.remove(plan.task().taskId());
         devices.filters().removeTask(plan.task().taskId());
@@ -451,7 +475,8 @@ final class TaskAttachments {
         handOverAddresses(plan, tasks.networksWithSharedAddress(plan.task()));
     }
 
-    /// Makes a task's addresses in these networks lead to one of the tasks that are attached with them now.
+    /// Directs the traffic for a task's addresses in the given overlays to a currently attached task that has the
+    /// same address.
     private void handOverAddresses(TaskPlan plan, Set<String> networkIds) throws IOException {
         for (OverlayNetwork overlay : state.map(NetworkState::overlays).orElse(List.of())) {
             if (networkIds.contains(overlay.id())) {
@@ -461,6 +486,7 @@ final class TaskAttachments {
         }
     }
 
+    /// Unmounts a task's network namespace, and deletes the task's saved plan.
     void removeFiles(String taskId) throws IOException {
         new NetworkNamespace(environment.namespacesDirectory().resolve(taskId)).remove();
         Files.deleteIfExists(environment.plansDirectory().resolve(taskId));

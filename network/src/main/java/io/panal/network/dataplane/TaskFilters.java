@@ -18,31 +18,35 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Keeps this node's tasks apart: fills the tables of [AntiSpoofingRules], and each task's [IngressPorts].
+/// Isolates this node's tasks from each other, by filling the tables of [AntiSpoofingRules] and each task's
+/// [IngressPorts].
 final class TaskFilters {
     private final Overlays overlays;
     private final SetTable gatewayTable;
     private final Map<String, TaskFilterState> stateByTaskId = new HashMap<>();
 
-    /// What is known of an attached task.
+    /// The inputs and cached set elements of an attached task's packet filters.
     private static final class TaskFilterState {
         String service = "";
         boolean hasNetAdmin;
         Optional<IngressPorts> ports = Optional.empty();
 
-        /// Its members by network id, computed from `plan`.
+        /// The task's anti-spoofing set elements by network ID, cached until `plan` changes.
         final Map<String, List<Member>> members = new HashMap<>();
 
         Optional<TaskPlan> plan = Optional.empty();
     }
 
-    /// @param netfilter a socket in the host's namespace
+    /// Creates the filters with no registered task.
+    ///
+    /// @param netfilter a socket in the host's namespace, for the gateway bridge's table
     TaskFilters(Overlays overlays, Netlink netfilter) throws IOException {
         this.overlays = overlays;
         gatewayTable = new SetTable(netfilter, AntiSpoofingRules.TABLE, AntiSpoofingRules::addGateway);
     }
 
-    /// See [Dataplane#configureTaskFilters].
+    /// Records a task's service and `NET_ADMIN` capability, which determine the task's packet filters. See
+    /// [Dataplane#configureTaskFilters].
     void configureTask(TaskPlan plan, String service, boolean hasNetAdmin) {
         TaskFilterState task = stateOf(plan);
         task.service = service;
@@ -50,7 +54,8 @@ final class TaskFilters {
         task.members.clear();
     }
 
-    /// Whether another program has changed a table of the host since that of the gateway bridge was compared.
+    /// Returns whether another program has changed any nf_tables table of the host since the gateway bridge's
+    /// table was last compared.
     boolean hasChanged() throws IOException {
         return gatewayTable.hasChanged();
     }
@@ -68,7 +73,10 @@ final class TaskFilters {
         return task;
     }
 
-    /// @param problems receives a sentence for each table that cannot be written
+    /// Updates the anti-spoofing tables of the gateway bridge and all overlays, and each task's ingress port
+    /// filter.
+    ///
+    /// @param problems the list that receives a message for each table that cannot be written
     void reconcile(NetworkState state, LocalTasks tasks, List<String> problems, Deviations findings) {
         List<TaskPlan> plans = tasks.readyPlans();
         attempt("network " + Sandbox.GATEWAY_NETWORK, problems, () -> reconcileGatewayTable(plans, findings));
@@ -86,6 +94,7 @@ final class TaskFilters {
         }
     }
 
+    /// Runs a filter update, and adds a message to `problems` if the update fails.
     private static void attempt(String owner, List<String> problems, NamespaceChanges.Comparison step) {
         try {
             step.run();
@@ -130,7 +139,7 @@ final class TaskFilters {
         return task.ports.get();
     }
 
-    /// Removes the host's table, because this node is in no swarm.
+    /// Deletes the gateway bridge's anti-spoofing table, which is not used outside a swarm.
     void clear() throws IOException {
         gatewayTable.remove();
     }

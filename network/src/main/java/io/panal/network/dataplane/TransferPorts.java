@@ -6,12 +6,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// Chooses the port on which a node serves images and volumes.
+/// Selects the TCP port on which a node serves images and volumes to other nodes.
 public final class TransferPorts {
     private TransferPorts() {}
 
-    /// Takes the next port if Docker's swarm has the usual one. A file remembers that, because Panal may start
-    /// first after a reboot, and would take Docker's port away.
+    /// Returns the configured transfer port, or 7947 if Docker Swarm uses the default port 7946.
+    ///
+    /// A marker file keeps the choice, because Panal may start first after a reboot, and would then take Docker's
+    /// port.
     ///
     /// @param data the daemon's data root
     public static int choose(int configured, Path data) throws IOException {

@@ -6,17 +6,17 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/// The hosts that have stopped replying: they replied before, but not to the last three requests.
+/// Tracks the hosts that used to reply to pings, but have missed the last three.
 ///
-/// A host that never replied may be behind a firewall, so nothing is known about it. Requests are counted instead of
-/// seconds, so that a daemon that was suspended does not believe that all hosts have failed.
+/// A host that never replied may be behind a firewall, and so is not tracked. Pings are counted instead of
+/// seconds, so that a suspended daemon does not mark all hosts as failed on resuming.
 final class UnresponsiveHosts {
     private static final int MISSED_PINGS_THRESHOLD = 3;
     private final Map<InetAddress, Integer> missedPingsByHost = new HashMap<>();
 
-    /// Evaluates a round, in which all hosts got a request.
+    /// Updates the counts of missed pings after every host has been pinged.
     ///
-    /// @param hosts all monitored hosts; others are forgotten
+    /// @param hosts all monitored hosts; other hosts are no longer tracked
     /// @param replied the hosts that have replied since the last round
     void recordRound(Set<InetAddress> hosts, Set<InetAddress> replied) {
         missedPingsByHost.keySet().retainAll(hosts);
@@ -24,16 +24,17 @@ final class UnresponsiveHosts {
         replied.stream().filter(hosts::contains).forEach(host -> missedPingsByHost.put(host, 0));
     }
 
-    /// Forgets a host until it replies again.
+    /// Stops tracking a host until the host's next ping reply.
     void forget(InetAddress host) {
         missedPingsByHost.remove(host);
     }
 
-    /// Whether a host has missed a request, but not yet enough of them to count.
+    /// Returns whether any host has missed a ping, but too few pings to count as unresponsive.
     boolean hasSuspects() {
         return missedPingsByHost.values().stream().anyMatch(requests -> requests > 0 && requests < MISSED_PINGS_THRESHOLD);
     }
 
+    /// Returns the hosts that have missed at least three pings in a row.
     Set<InetAddress> hosts() {
         Set<InetAddress> hosts = new HashSet<>();
         missedPingsByHost.forEach((host, requests) -> {

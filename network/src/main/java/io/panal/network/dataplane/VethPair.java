@@ -7,15 +7,15 @@ import io.panal.network.plan.TaskEndpoint;
 import io.panal.network.plan.TaskPlan;
 import java.net.InetAddress;
 
-/// A veth pair between a bridge and the namespace of a task, or that of the host.
+/// Describes a veth pair between a bridge and the network namespace of a task or of the host.
 ///
-/// @param owner `task ID` or `node`
-/// @param port name of the bridge's end, at most 15 bytes
+/// @param owner the label for reports, `task ID` or `node`
+/// @param port the name of the bridge end, at most 15 bytes
 /// @param taskEnd the end in the namespace
-/// @param address the address of that end
+/// @param address the IP address of that end
 record VethPair(
         String owner, String port, Links.NamespaceLink taskEnd, InetAddress address, NetworkNamespace namespace) {
-    /// The pair of a task's endpoint.
+    /// Describes the veth pair that connects a task's endpoint to the network's bridge.
     ///
     /// @param endpoint an endpoint on an overlay or on a bridge of this host
     static VethPair of(TaskPlan plan, TaskEndpoint endpoint, Dataplane.Environment environment) {
@@ -27,7 +27,7 @@ record VethPair(
                 namespace(plan, environment));
     }
 
-    /// The pair that connects a task to the gateway bridge.
+    /// Describes the veth pair that connects a task to the gateway bridge.
     static VethPair ofGateway(TaskPlan plan, Cidr address, Dataplane.Environment environment) {
         Links.NamespaceLink taskEnd = Links.NamespaceLink.of(plan.gatewayDevice(), address.address());
         return new VethPair(plan.owner(), plan.gatewayPort(), taskEnd, address.address(), namespace(plan, environment));
@@ -37,7 +37,7 @@ record VethPair(
         return new NetworkNamespace(environment.namespacesDirectory().resolve(plan.task().taskId()));
     }
 
-    /// The name of the end in the namespace.
+    /// Returns the interface name inside the namespace, such as `eth0`.
     String device() {
         return taskEnd.name();
     }

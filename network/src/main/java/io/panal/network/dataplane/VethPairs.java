@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Connects tasks to overlays, to this host's bridges and to the gateway bridge by veth pairs, and to parent
-/// interfaces by macvlan or ipvlan.
+/// Creates and removes the network interfaces of tasks: veth pairs to overlays, host bridges and the gateway
+/// bridge, and macvlan or ipvlan interfaces.
 final class VethPairs {
     private final Netlink host;
     private final Overlays overlays;
@@ -34,16 +34,20 @@ final class VethPairs {
         this.parents = parents;
     }
 
-    /// Connects a task's endpoint to a network.
+    /// A callback that creates a task's interface on a particular network.
     @FunctionalInterface
     interface Connector {
+        /// Creates the endpoint's interface in the task's namespace.
+        ///
+        /// @param port the name of the bridge end of the veth pair; unused for macvlan and ipvlan
+        /// @param into the task's namespace
         void connect(String port, TaskEndpoint endpoint, OpenDescriptor into) throws IOException;
     }
 
-    /// The connectors of a task's networks, by network id.
+    /// Returns a [Connector] for each of a task's networks, by network ID.
     ///
-    /// @param shared the ids of the networks in which a predecessor on this node still has the task's address
-    /// @throws IOException if a network cannot be used; the message tells users why
+    /// @param shared the IDs of the networks in which a previous local task still has the same address
+    /// @throws IOException if a network is unusable; the message is for users
     Map<String, Connector> connectors(TaskNetwork desired, Set<String> shared) throws IOException {
         Map<String, Connector> connectors = new HashMap<>();
         for (TaskNetwork.Attachment attachment : desired.attachments()) {
@@ -71,7 +75,8 @@ final class VethPairs {
         return (port, endpoint, into) -> device.connect(port, endpoint.link(), into);
     }
 
-    /// Directs an overlay's address to one of these tasks that has it, unless one of them receives it already.
+    /// Directs a shared overlay address to the first given task that has the address, unless such a task already
+    /// receives the traffic.
     void handOver(TaskEndpoint shared, List<TaskPlan> plans, Dataplane.Environment environment) throws IOException {
         List<VethPair> sharers = plans.stream()
                 .flatMap(plan -> plan
@@ -86,7 +91,7 @@ final class VethPairs {
         }
     }
 
-    /// Connects some of a task's endpoints.
+    /// Creates the interfaces for the given endpoints in a task's namespace.
     void connect(TaskPlan plan, List<TaskEndpoint> endpoints, Map<String, Connector> connectors, OpenDescriptor into)
             throws IOException {
         for (TaskEndpoint endpoint : endpoints) {
@@ -97,7 +102,7 @@ final class VethPairs {
         }
     }
 
-    /// Connects a task to the gateway bridge, if its plan has an address there.
+    /// Connects a task to the gateway bridge, if the plan includes an address on that bridge.
     void connectGateway(TaskPlan plan, OpenDescriptor into) throws IOException {
         if (plan.gatewayAddress().isPresent()) {
             gateway.connect(
@@ -108,7 +113,7 @@ final class VethPairs {
         }
     }
 
-    /// Disconnects some of a task's endpoints, which removes their interfaces. Safe to repeat.
+    /// Deletes the interfaces of the given endpoints of a task. Idempotent.
     ///
     /// @param inside the task's namespace
     void disconnect(TaskPlan plan, List<TaskEndpoint> endpoints, NetworkNamespace inside) throws IOException {
@@ -129,20 +134,20 @@ final class VethPairs {
         }
     }
 
-    /// Disconnects a task from all networks. Safe to repeat.
+    /// Disconnects a task from all networks, including the gateway bridge. Idempotent.
     void disconnect(TaskPlan plan, NetworkNamespace inside) throws IOException {
         disconnect(plan, plan.endpoints(), inside);
         disconnectGateway(plan);
     }
-    /// Disconnects a task from the gateway bridge. Safe to repeat.
+    /// Deletes the veth pair between a task and the gateway bridge. Idempotent.
     void disconnectGateway(TaskPlan plan) throws IOException {
         gateway.device().disconnect(plan.gatewayPort());
     }
 
-    /// Makes the veth pairs at the host's bridges match; [OverlayBridge#reconcileVethPairs] handles those of
-    /// overlays.
+    /// Creates or repairs the tasks' interfaces on host bridges and on macvlan or ipvlan parents.
+    /// [OverlayBridge#reconcileVethPairs] handles overlays.
     ///
-    /// @param problems receives a sentence for each that cannot be created
+    /// @param problems the list that receives a message for each interface that cannot be created
     void reconcile(List<TaskPlan> ready, Dataplane.Environment environment, List<String> problems, Deviations findings)
             throws IOException {
         Map<String, Links.Link> links = new HashMap<>();
@@ -161,7 +166,8 @@ final class VethPairs {
         }
     }
 
-    /// Creates macvlan and ipvlan interfaces again, which the kernel removes together with their parent.
+    /// Recreates a task's missing macvlan and ipvlan interfaces, which the kernel deletes together with the parent
+    /// interface.
     private void restoreChildInterfaces(TaskPlan plan, Dataplane.Environment environment, List<String> problems, Deviations findings) {
         List<TaskEndpoint> onParents =
                 plan.endpoints().stream().filter(TaskEndpoint::isOnParent).toList();
@@ -187,8 +193,9 @@ final class VethPairs {
         }
     }
 
+    /// A task's veth pair and the host bridge to which the pair belongs.
     private record BridgePair(VethPair pair, BridgeDevice bridge) {}
-    /// A task's veth pairs at the host's bridges.
+    /// Returns a task's veth pairs on bridge networks and on the gateway bridge.
     private List<BridgePair> bridgePairs(TaskPlan plan, Dataplane.Environment environment) {
         List<BridgePair> pairs = new ArrayList<>();
         for (TaskEndpoint endpoint : plan.endpoints()) {
@@ -201,7 +208,7 @@ final class VethPairs {
         return pairs;
     }
 
-    /// The bridges in the host's namespace.
+    /// Returns Panal's bridges in the host's namespace, including the gateway bridge.
     List<BridgeDevice> hostBridges() {
         List<BridgeDevice> devices = new ArrayList<>(bridges.devices());
         devices.add(gateway.device());

@@ -12,17 +12,18 @@ import java.util.Map;
 import java.util.Set;
 import org.pcollections.PMap;
 
-/// The virtual addresses (VIPs) of each overlay's services, with the tasks behind them. After a change, only the
-/// changed services are read again, of possibly thousands.
+/// Computes the backend tasks of each service's virtual IP (VIP) in each overlay. Only changed services are
+/// processed again, because there may be thousands of services.
 final class VirtualAddresses {
     private static final CacheEntry EMPTY_CACHE_ENTRY = new CacheEntry(List.of(), ServiceBackends.NONE);
     private final Map<String, CacheEntry> cacheByNetworkId = new HashMap<>();
     private long lastVersion;
 
+    /// The last seen services of an overlay, and the backends computed from these services.
     private record CacheEntry(List<OverlayNetwork.Service> services, ServiceBackends backends) {}
 
-    /// The backends of each overlay, by network id. The ingress network has none, because tasks do not use its
-    /// VIPs.
+    /// Returns the VIPs and backends of each overlay, by network ID. Omits the ingress network, whose VIPs tasks
+    /// do not use.
     Map<String, ServiceBackends> backendsByNetwork(NetworkState state) {
         Map<String, ServiceBackends> found = new HashMap<>();
         for (OverlayNetwork overlay : state.overlays()) {

@@ -14,7 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Sends and receives the frames of one encrypted network. Only the link's thread uses it.
+/// Encrypts, sends, receives and decrypts the frames of a single encrypted overlay. Confined to the thread of
+/// [EncryptionLink].
 final class ActiveNetwork {
     private static final int FRAMES_PER_BATCH_MAX = 64;
     private static final int MAC_BYTES = 6;
@@ -25,15 +26,15 @@ final class ActiveNetwork {
     private final Peer.Context context;
     private final Map<InetAddress, Peer> peers = new HashMap<>();
     private final Optional<KernelTunnels> kernelTunnels;
-    /// By generation of the network's key. They are cached, because anybody can send handshakes, so each
-    /// must be cheap to reject.
+    /// Caches the keys that authenticate handshakes, by generation of the network key. Any host can send
+    /// handshakes, so rejecting a forgery must be cheap.
     private final Map<Integer, byte[]> handshakeKeys = new HashMap<>();
     private EncryptedNetwork desired;
 
-    /// What all encrypted networks of a node share.
+    /// The socket, buffers and settings that all encrypted networks of a node share.
     ///
-    /// @param local this node's addresses, and the port of all nodes
-    /// @param kernel this node's kernel, if it can encrypt
+    /// @param local this node's addresses, and the UDP port of all nodes
+    /// @param kernel the kernel's IPsec support; empty if unavailable
     record SharedResources(
             UdpSocket datagrams,
             EncryptionLink.LocalEndpoint local,
@@ -41,7 +42,7 @@ final class ActiveNetwork {
             Buffers buffers,
             Optional<KernelEncryption> kernel) {}
 
-    /// Buffers for the frame and the packet that are being processed.
+    /// The reusable buffers for the plaintext frame and the encrypted packet that are being processed.
     static final class Buffers {
         final MemorySegment nativeFrame;
         final byte[] frame = new byte[UdpSocket.DATAGRAM_BYTES_MAX];
@@ -80,9 +81,9 @@ final class ActiveNetwork {
         return device;
     }
 
-    /// What the kernels handle without this process.
+    /// The part of a network's encryption that the kernel performs without this process.
     ///
-    /// @param hosts the peers for which the kernels on both sides encrypt
+    /// @param hosts the peers with which both sides use kernel IPsec
     record IpsecState(Set<InetAddress> hosts, KernelEncryption.InstalledState installed) {
         static final IpsecState NONE = new IpsecState(Set.of(), KernelEncryption.InstalledState.NOTHING);
     }
@@ -93,9 +94,10 @@ final class ActiveNetwork {
                 .orElse(IpsecState.NONE);
     }
 
-    /// Applies new orders. Keys that were replaced are never used again.
+    /// Applies new keys and peers from the leader, and starts the handshakes that are due. Never reverts to a
+    /// replaced key.
     ///
-    /// @throws IOException if the network must be started again
+    /// @throws IOException if the network must be restarted
     void update(EncryptedNetwork next) throws IOException {
         OverlayKeys keys = next.keys().present() >= desired.keys().present() ? next.keys() : desired.keys();
         desired = new EncryptedNetwork(next.id(), next.vni(), keys, next.hostOfMac());
@@ -115,14 +117,15 @@ final class ActiveNetwork {
         return new Peer(host.getAddress(), context, System.nanoTime());
     }
 
+    /// Starts a handshake with a peer unless an earlier handshake has succeeded.
     private void handshakeIfUnknown(Peer peer) {
         if (!peer.hasRunId()) {
             startHandshake(peer);
         }
     }
 
-    /// If the kernels exchange all frames, this process cannot notice by a packet that a peer has restarted. So it
-    /// asks regularly.
+    /// Repeats the handshake with an IPsec peer that has not been contacted recently. When the kernels exchange
+    /// all frames, no packet reveals a peer's restart to this process.
     private void refreshIpsecHandshake(Peer peer) {
         boolean isConfirmed = kernelTunnels
                 .filter(tunnels -> tunnels.isConfirmed(peer.host()))
@@ -132,6 +135,7 @@ final class ActiveNetwork {
         }
     }
 
+    /// Sends a handshake challenge to a peer, subject to the peer's rate limit.
     private void startHandshake(Peer peer) {
         if (peer.tryAcquireHandshake(System.nanoTime())) {
             sendHandshake(peer, peer.challenge(shared.random()), 0);
@@ -157,7 +161,7 @@ final class ActiveNetwork {
                 .send(packet, packet.length, peer.address(), shared.local().port());
     }
 
-    /// Encrypts and sends frames that the kernel has queued at the TAP interface, up to a limit.
+    /// Encrypts and sends up to 64 frames that the kernel has queued at the TAP interface.
     ///
     /// @throws IOException if the interface was removed
     void sendFrames() throws IOException {
@@ -220,10 +224,11 @@ final class ActiveNetwork {
         device.tap().write(shared.buffers().nativeFrame, length);
     }
 
-    /// Handles an encrypted frame in the packet buffer. If it cannot be decrypted, one of the two nodes may not
-    /// know the other's current run, so this node starts a handshake.
+    /// Decrypts the frame in the packet buffer, and writes the frame to the TAP interface.
     ///
-    /// @param sender source address of the packet, which anybody can forge
+    /// If decryption fails, starts a handshake, because either node may have missed the other node's restart.
+    ///
+    /// @param sender the packet's source address, which is untrusted
     void receive(Frames.Header header, int length, Inet4Address sender) {
         for (Peer peer : peers.values()) {
             if (peer.isCurrentRun(header.sender())) {
@@ -242,9 +247,10 @@ final class ActiveNetwork {
                 .ifPresentOrElse(this::startHandshake, () -> peers.values().forEach(this::handshakeIfUnknown));
     }
 
-    /// Handles a handshake message in the packet buffer.
+    /// Authenticates the handshake message in the packet buffer, updates the peer's state, and responds if needed.
+    /// Ignores forged messages.
     ///
-    /// @throws IOException if the network must be started again
+    /// @throws IOException if the network must be restarted
     void receive(PeerHandshake handshake) throws IOException {
         Peer peer = peers.get(handshake.from());
         if (peer == null
@@ -269,7 +275,9 @@ final class ActiveNetwork {
         }
     }
 
-    /// @return whether this kernel now decrypts the peer's packets, and the peer does not know that yet
+    /// Updates the IPsec tunnel to a peer from an authenticated handshake.
+    ///
+    /// @return whether the peer must be notified that this kernel now decrypts the peer's packets
     private boolean updateTunnels(KernelTunnels tunnels, PeerHandshake handshake, boolean isResponse)
             throws IOException {
         boolean isNew = isResponse && tunnels.onPeerRunConfirmed((Inet4Address) handshake.from(), handshake.runId());

@@ -3,11 +3,11 @@ package io.panal.network.encryption;
 import java.net.Inet4Address;
 import java.util.Map;
 
-/// An encrypted network, as one node needs to know it.
+/// The keys and remote endpoints that a node needs to take part in an encrypted overlay.
 ///
-/// @param vni VXLAN id, 1 to 16,777,215
-/// @param hostOfMac the node of each remote endpoint, by the endpoint's MAC in the lower 48 bits; a node is named by
-///     the address that other nodes know
+/// @param vni the VXLAN ID, 1 to 16,777,215
+/// @param hostOfMac the advertised node address for each remote endpoint, keyed by the endpoint's MAC in the lower
+///     48 bits
 public record EncryptedNetwork(String id, int vni, OverlayKeys keys, Map<Long, Inet4Address> hostOfMac) {
     public EncryptedNetwork {
         hostOfMac = Map.copyOf(hostOfMac);

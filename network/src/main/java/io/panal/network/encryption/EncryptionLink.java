@@ -21,11 +21,12 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/// Sends and receives the frames of all encrypted networks of a node over one UDP port. Start at [#start]. One thread
-/// does the work, and waits while there are no packets.
+/// Sends and receives the frames of all of a node's encrypted overlays over a single UDP port. Start at [#start].
+/// A single thread does all the work, and blocks while there are no packets.
 public final class EncryptionLink implements Closeable {
-    /// Bytes that encryption adds to a packet of an overlay: Ethernet 14, header and tag of [Frames], UDP 8, IPv4
-    /// 20; or more where the kernel encrypts, because all nodes need the same MTU.
+    /// The bytes that encryption adds to an overlay packet. All nodes need the same MTU, so the value is the
+    /// larger of the IPsec overhead and the userspace overhead: Ethernet 14, the header and tag of [Frames], UDP
+    /// 8, IPv4 20.
     public static final int OVERHEAD_BYTES =
             Math.max(KernelEncryption.OVERHEAD_BYTES, 14 + Frames.HEADER_BYTES + Frames.TAG_BYTES + 8 + 20);
 
@@ -42,7 +43,7 @@ public final class EncryptionLink implements Closeable {
     private final Set<String> activeNetworkIds = ConcurrentHashMap.newKeySet();
     private final Map<String, ActiveNetwork.IpsecState> ipsecStateByNetwork = new ConcurrentHashMap<>();
     private final Thread thread = LastingThreads.platform("encryption").unstarted(this::runEventLoop);
-    /// Used only by the thread.
+    /// The running encrypted networks by network ID. Confined to the encryption thread.
     private final Map<String, ActiveNetwork> networks = new HashMap<>();
 
     private volatile boolean closed;
@@ -55,21 +56,24 @@ public final class EncryptionLink implements Closeable {
                 datagrams, local, this::randomNonZero, new ActiveNetwork.Buffers(arena), kernel.encryption());
     }
 
-    /// This node's addresses.
+    /// This node's addresses and port for encrypted overlay traffic.
     ///
-    /// @param advertised the address that the managers and other nodes know
-    /// @param source the address of an interface of this host, at which packets for `advertised` arrive
-    /// @param port UDP port of all nodes
+    /// @param advertised the address that managers and other nodes use
+    /// @param source the local interface address at which packets for `advertised` arrive
+    /// @param port the UDP port, the same on all nodes
     public record LocalEndpoint(InetAddress advertised, InetAddress source, int port) {}
 
-    /// Encryption by this node's kernel.
+    /// The settings for offloading encryption to the kernel's IPsec.
     ///
-    /// @param encryption empty if the kernel cannot encrypt, or must not
-    /// @param onDirectPeers called on the link's thread after [#directPeers] has changed
+    /// @param encryption the IPsec access; empty if unsupported or disabled
+    /// @param onDirectPeers the callback that runs on the encryption thread after [#directPeers] has changed
     public record KernelOffload(Optional<KernelEncryption> encryption, Runnable onDirectPeers) {}
 
+    /// Binds the UDP port for encrypted overlay traffic, and starts the encryption thread.
+    ///
     /// @param host the namespace with the node's addresses
-    /// @throws IOException if the link cannot be opened; the message is for users
+    /// @throws IOException if the node's addresses are not IPv4 or the port cannot be bound; the message is for
+    ///     users
     public static EncryptionLink open(NetworkNamespace host, LocalEndpoint local, KernelOffload kernel) throws IOException {
         if (!(local.advertised() instanceof Inet4Address) || !(local.source() instanceof Inet4Address source)) {
             throw new IOException("encrypted networks need IPv4 addresses between the nodes, and this one has "
@@ -94,18 +98,18 @@ public final class EncryptionLink implements Closeable {
         return number == 0 ? randomNonZero() : number;
     }
 
-    /// Whether the link's thread runs.
+    /// Returns whether the encryption thread is still running.
     public boolean isOpen() {
         return thread.isAlive();
     }
 
-    /// Whether a network has been started and has not failed.
+    /// Returns whether a network has been started, and has neither stopped nor failed.
     public boolean isActive(String network) {
         return activeNetworkIds.contains(network);
     }
 
-    /// The nodes for which the kernels on both sides encrypt a network's frames. Frames for other nodes go to the
-    /// TAP interface.
+    /// Returns the nodes with which a network's frames are exchanged by kernel IPsec. Frames for other nodes pass
+    /// through the TAP interface.
     public Set<InetAddress> directPeers(String network) {
         return ipsecStateOf(network).hosts();
     }
@@ -114,25 +118,25 @@ public final class EncryptionLink implements Closeable {
         return ipsecStateByNetwork.getOrDefault(network, ActiveNetwork.IpsecState.NONE);
     }
 
-    /// Whether the kernel still has all associations and policies of a network.
+    /// Returns whether the kernel still has all IPsec security associations and policies of a network.
     public boolean isIpsecStateComplete(String network, int vni) throws IOException {
         ActiveNetwork.IpsecState before = ipsecStateOf(network);
-        // If they differ between the two reads, the link's thread is just changing them.
+        // If the two reads differ, the encryption thread is changing the IPsec state right now.
         return before.installed().equals(KernelEncryption.InstalledState.NOTHING)
                 || shared.kernel().isEmpty()
                 || shared.kernel().get().hasAll(vni, before.installed())
                 || !before.equals(ipsecStateOf(network));
     }
 
-    /// Starts a network.
+    /// Asynchronously starts encrypting and forwarding a network's frames.
     ///
-    /// @param device the link closes it when the network is stopped, or started with another one
+    /// @param device the network's TAP interface, which this link closes when the network is stopped or restarted
     public void start(EncryptedNetwork desired, TunnelDevice device) throws IOException {
         activeNetworkIds.add(desired.id());
         submit(() -> activateNetwork(desired, device));
     }
 
-    /// Applies new orders to a network, if it is active.
+    /// Asynchronously applies new keys and peers to a network. Ignores a network that is not active.
     public void update(EncryptedNetwork desired) throws IOException {
         submit(() -> {
             ActiveNetwork active = networks.get(desired.id());
@@ -143,13 +147,14 @@ public final class EncryptionLink implements Closeable {
         });
     }
 
-    /// Stops a network. Safe to repeat.
+    /// Asynchronously stops a network and closes the network's TAP interface. Idempotent.
     public void stop(String network) throws IOException {
         activeNetworkIds.remove(network);
         submit(() -> close(network));
     }
 
-    /// Stops a network that is no longer on this node, and removes its keys from the kernel. Safe to repeat.
+    /// Asynchronously stops a network that is no longer on this node, and deletes the network's IPsec keys from
+    /// the kernel. Idempotent.
     public void remove(String network, int vni) throws IOException {
         stop(network);
         submit(() -> removeKeys(network, vni));
@@ -167,11 +172,16 @@ public final class EncryptionLink implements Closeable {
         }
     }
 
+    /// An operation on an encrypted network, whose failure stops the network.
     private interface NetworkOperation {
+        /// Performs the operation on the encryption thread.
+        ///
+        /// @throws IOException if the network must be restarted
         void run() throws IOException;
     }
 
-    /// Runs a step, and notifies of changed direct peers. A failed step stops the network.
+    /// Runs an operation on a network, and invokes the callback if the IPsec peers have changed. Stops the network
+    /// if the operation fails.
     private void runOrStopNetwork(ActiveNetwork active, NetworkOperation step) {
         try {
             step.run();
@@ -186,6 +196,7 @@ public final class EncryptionLink implements Closeable {
         }
     }
 
+    /// Queues an action for the encryption thread, and wakes the thread.
     private void submit(Runnable work) throws IOException {
         pendingActions.add(work);
         epoll.wake();
@@ -228,7 +239,7 @@ public final class EncryptionLink implements Closeable {
         }
     }
 
-    /// Stops a network after a failure. The next check of the overlay starts it again.
+    /// Logs a failure and stops the network. The next drift check of the overlay restarts the network.
     private void fail(String network, IOException reason) {
         LOG.log(
                 Level.WARNING,
@@ -287,6 +298,7 @@ public final class EncryptionLink implements Closeable {
         datagrams.flush();
     }
 
+    /// Passes the frame or handshake in the packet buffer to the network with the packet's VXLAN ID.
     private void dispatchPacket(int length, byte[] sender) throws IOException {
         Optional<Frames.Header> frame = Frames.Header.read(shared.buffers().packet, length);
         if (frame.isPresent()) {
@@ -307,7 +319,7 @@ public final class EncryptionLink implements Closeable {
                 .findFirst();
     }
 
-    /// Also closes the interfaces of all networks.
+    /// Stops the encryption thread, and closes the UDP socket and the TAP interfaces of all networks.
     @Override
     public void close() throws IOException {
         closed = true;

@@ -7,12 +7,13 @@ import javax.crypto.Cipher;
 import javax.crypto.spec.IvParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/// Encrypts and decrypts frames by ChaCha20-Poly1305 (RFC 8439).
+/// Encrypts and decrypts Ethernet frames with ChaCha20-Poly1305 (RFC 8439).
 ///
-/// A packet has an authenticated header, the encrypted frame and a tag of 16 bytes. The header contains the kind of
-/// packet (1 byte), the VXLAN id (3), the key's generation (4), the sender's run id (8), and the frame's number (8),
-/// which is also the nonce.
+/// A packet consists of an authenticated header, the encrypted frame and a 16-byte tag. The header contains the
+/// packet type (1 byte), the VXLAN ID (3), the key generation (4), the sender's run ID (8), and the frame's
+/// sequence number (8), which is also the nonce.
 final class Frames {
+    /// The first byte of a packet that contains an encrypted frame rather than a handshake.
     static final byte PACKET_TYPE = 1;
     static final int HEADER_BYTES = 24;
     static final int TAG_BYTES = 16;
@@ -23,10 +24,13 @@ final class Frames {
 
     private Frames() {}
 
-    /// @param generation the generation of the network's key
-    /// @param sender run id of the sending node
+    /// The authenticated plaintext header of an encrypted frame.
+    ///
+    /// @param generation the generation of the network key
+    /// @param sender the sender's run ID, a random number chosen at each start of the network
+    /// @param number the sequence number, which is also the nonce
     record Header(int vni, int generation, long sender, long number) {
-        /// Reads a header; empty if the packet is not an encrypted frame.
+        /// Parses a packet's header, or returns empty if the packet is not an encrypted frame.
         static Optional<Header> read(byte[] packet, int length) {
             if (length <= HEADER_BYTES + TAG_BYTES || packet[0] != PACKET_TYPE) {
                 return Optional.empty();
@@ -45,7 +49,7 @@ final class Frames {
         }
     }
 
-    /// Encrypts with one key. The caller must use each number only once.
+    /// Encrypts frames with a single key. The caller must never reuse a sequence number.
     static final class Encryptor {
         private final KeyedCipher key;
 
@@ -53,8 +57,10 @@ final class Frames {
             this.key = new KeyedCipher(key);
         }
 
-        /// @param packet receives header, encrypted frame and tag, from its beginning
-        /// @return the packet's length
+        /// Encrypts the first `length` bytes of a frame into a packet.
+        ///
+        /// @param packet the buffer that receives the header, the ciphertext and the tag, from offset 0
+        /// @return the packet's length in bytes
         int encrypt(Header header, byte[] frame, int length, byte[] packet) {
             header.write(packet);
             try {
@@ -68,7 +74,7 @@ final class Frames {
         }
     }
 
-    /// Decrypts with one key, and accepts each number only once.
+    /// Decrypts frames with a single key, and rejects replayed sequence numbers.
     static final class Decryptor {
         private final KeyedCipher key;
         private final ReplayWindow window = new ReplayWindow();
@@ -77,8 +83,10 @@ final class Frames {
             this.key = new KeyedCipher(key);
         }
 
-        /// @param length the length of the packet
-        /// @return the frame's length; -1 if the number was used before, or if the tag is wrong
+        /// Authenticates a packet, and decrypts the content into `frame`.
+        ///
+        /// @param length the packet's length in bytes
+        /// @return the frame's length; -1 if the packet is a replay or the tag is wrong
         int decrypt(Header header, byte[] packet, int length, byte[] frame) {
             if (!window.isAcceptable(header.number())) {
                 return -1;
@@ -95,6 +103,7 @@ final class Frames {
         }
     }
 
+    /// A ChaCha20-Poly1305 key with a reusable cipher instance and nonce buffer.
     private static final class KeyedCipher {
         private final SecretKeySpec key;
         private final Cipher cipher;
@@ -109,6 +118,7 @@ final class Frames {
             }
         }
 
+        /// Returns the cipher, initialized with a frame's sequence number as the nonce.
         Cipher initCipher(int mode, long number) throws GeneralSecurityException {
             nonce.putLong(NONCE_BYTES - Long.BYTES, number);
             cipher.init(mode, key, new IvParameterSpec(nonce.array()));

@@ -12,14 +12,14 @@ import java.net.Inet4Address;
 import java.util.Optional;
 import java.util.Set;
 
-/// Encryption by the kernel (IPsec). Frames between two nodes whose kernels can encrypt do not pass through this
-/// process.
+/// Provides access to the kernel's IPsec (XFRM) state for encrypted overlays. Frames between two nodes with IPsec
+/// support bypass this process.
 public final class KernelEncryption implements Closeable {
-    /// Bytes that IPsec adds to a packet of an overlay: IPv4 20, ESP 16, IPv4 20, UDP 8, VXLAN 8, Ethernet 14,
-    /// padding up to 3, trailer 2, and a tag of 16.
+    /// The bytes that IPsec adds to an overlay packet: IPv4 20, ESP 16, IPv4 20, UDP 8, VXLAN 8, Ethernet 14,
+    /// padding up to 3, trailer 2, and tag 16.
     static final int OVERHEAD_BYTES = 20 + 16 + 20 + 8 + 8 + 14 + 3 + 2 + 16;
 
-    /// Distinguishes Panal's interface ids from those of other programs that use IPsec.
+    /// The high byte of Panal's XFRM interface IDs, which separates Panal from other programs that use IPsec.
     private static final int INTERFACE_ID_PREFIX = 0x50 << 24;
 
     private final Netlink xfrm;
@@ -30,7 +30,7 @@ public final class KernelEncryption implements Closeable {
         this.notifications = notifications;
     }
 
-    /// What the kernel has for a network.
+    /// The IPsec state that has been installed in the kernel for a network.
     ///
     /// @param tunnels the number of peers
     record InstalledState(Set<Xfrm.Association> associations, int tunnels) {
@@ -41,9 +41,9 @@ public final class KernelEncryption implements Closeable {
         }
     }
 
-    /// Opens the kernel's encryption for a namespace.
+    /// Opens the IPsec state of a namespace, after testing the kernel's support in a temporary namespace.
     ///
-    /// @return empty if the kernel cannot encrypt, which is tested in a temporary namespace
+    /// @return empty if the kernel lacks the required IPsec features
     public static Optional<KernelEncryption> openIfSupported(NetworkNamespace host) throws IOException {
         boolean canEncrypt = NetworkNamespace.inTemporary(() -> {
             Inet4Address here = Inet4Address.ofLiteral("127.0.0.1");
@@ -61,23 +61,24 @@ public final class KernelEncryption implements Closeable {
         return canEncrypt ? Optional.of(open(host)) : Optional.empty();
     }
 
-    /// Opens the kernel's encryption for a namespace, without a test.
+    /// Opens the IPsec state of a namespace, without testing the kernel's support.
     public static KernelEncryption open(NetworkNamespace host) throws IOException {
         return host.enter(() -> new KernelEncryption(Netlink.xfrmHere(), KernelNotifications.ofIpsecHere()));
     }
 
-    /// Whether any program has changed the namespace's IPsec state since the last call.
+    /// Returns whether any program has changed the namespace's IPsec state since the last call.
     public boolean hasChanged() throws IOException {
         return notifications.hasChanged();
     }
 
-    /// Whether the kernel has these associations, their outbound policies, and the inbound policy.
+    /// Returns whether the kernel still has a network's security associations, outbound policies and inbound
+    /// policy.
     boolean hasAll(int vni, InstalledState installed) throws IOException {
         return Set.copyOf(Xfrm.associations(xfrm, interfaceId(vni))).containsAll(installed.associations())
                 && Xfrm.countPolicies(xfrm, interfaceId(vni)) > installed.tunnels();
     }
 
-    /// The id of a network's IPsec interface, associations and policies.
+    /// Returns the XFRM interface ID that links a network's IPsec interface, security associations and policies.
     public static int interfaceId(int vni) {
         return INTERFACE_ID_PREFIX | vni;
     }
@@ -86,7 +87,7 @@ public final class KernelEncryption implements Closeable {
         return xfrm;
     }
 
-    /// Removes all associations and policies of a network. Safe to repeat.
+    /// Removes all IPsec security associations and policies of a network. Idempotent.
     public void removeAll(int vni) throws IOException {
         Xfrm.removeAll(xfrm, interfaceId(vni));
     }

@@ -9,10 +9,11 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// The IPsec associations between this run of the daemon and one run of a peer's daemon.
+/// Maintains the IPsec security associations between the current run of this daemon and a single run of a peer's
+/// daemon.
 ///
-/// The keys are derived from both run ids, and each key serves only one association: the kernel numbers packets from
-/// one in each new association, and must never use a number twice with the same key.
+/// The keys are derived from both random run IDs, and each key serves a single association. The kernel restarts
+/// the sequence numbers at 1 in each new association, and a number must never repeat under the same key.
 final class KernelTunnel {
     private static final int LOSS_REPORTS_BEFORE_WARNING = 20;
 
@@ -25,12 +26,15 @@ final class KernelTunnel {
     private boolean hasReceived;
     private int lossReports;
 
-    /// @param local source address of this host
-    /// @param peerRun run id of the peer
+    /// Identifies the two ends of an IPsec tunnel.
+    ///
+    /// @param local the source address of this host
+    /// @param peerRun the random ID of the peer daemon's current run
     record Ends(Inet4Address local, Inet4Address peer, long peerRun) {}
 
-    /// Whether the peer's kernel decrypts the packets of this one, and has received one. A firewall may let the
-    /// daemon's UDP packets through, but not IPsec.
+    /// The result of negotiating IPsec with a peer. `CONFIRMED` means that the peer's kernel can decrypt this
+    /// node's packets and has received a packet. Receipt must be proven, because a firewall may pass the daemon's
+    /// UDP packets but block IPsec.
     enum PeerState {
         UNKNOWN,
         CONFIRMED,
@@ -55,15 +59,16 @@ final class KernelTunnel {
         peerState = state;
     }
 
-    /// Counts the peer's reports that no packet has arrived.
+    /// Counts a report from the peer that no IPsec packet has arrived.
     ///
-    /// @return whether to log a warning now, which is true once
+    /// @return true exactly once, when enough reports justify a warning
     boolean recordLossReport() {
         lossReports++;
         return lossReports == LOSS_REPORTS_BEFORE_WARNING;
     }
 
-    /// Adds associations for all keys that the peer may use, and encrypts with the current key.
+    /// Installs inbound associations for all keys that the peer may use, switches outbound traffic to the current
+    /// key, and removes the associations of retired keys.
     void update(OverlayKeys keys) throws IOException {
         for (int generation : keys.secrets().keySet()) {
             if (!inboundByGeneration.containsKey(generation)) {
@@ -109,11 +114,12 @@ final class KernelTunnel {
         }
     }
 
-    /// Whether a packet from the peer's kernel had arrived at the last call of [#readCounters].
+    /// Returns whether an IPsec packet from the peer had arrived by the last call to [#readCounters].
     boolean hasReceived() {
         return hasReceived;
     }
 
+    /// Updates [#hasReceived] from the kernel's usage counters of the inbound associations.
     void readCounters() throws IOException {
         for (Xfrm.Association association : inboundByGeneration.values()) {
             hasReceived = hasReceived || Xfrm.isUsed(kernel.xfrm(), association);
@@ -124,7 +130,7 @@ final class KernelTunnel {
         return Stream.concat(inboundByGeneration.values().stream(), outboundByGeneration.values().stream());
     }
 
-    /// Removes the associations from the kernel.
+    /// Removes this tunnel's security associations from the kernel.
     void remove() throws IOException {
         kernel.xfrm().send(associations().map(Xfrm::remove).toList());
     }

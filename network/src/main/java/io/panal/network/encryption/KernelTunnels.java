@@ -17,7 +17,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The kernel tunnels to all peers of one network. Only the link's thread uses them.
+/// Negotiates and maintains the IPsec tunnels to all peers of an encrypted overlay. Confined to the encryption
+/// thread.
 final class KernelTunnels {
     private static final System.Logger LOG = System.getLogger(EncryptionLink.class.getName());
 
@@ -28,11 +29,11 @@ final class KernelTunnels {
     private final Peer.Context context;
     private final DatagramChannel testPacketSocket;
     private final Map<InetAddress, KernelTunnel> tunnels = new HashMap<>();
-    /// All run ids of peers so far. A run id is never used again, because its keys would start with the first
-    /// number again.
+    /// The peer run IDs for which keys have been installed. A run ID is never accepted twice, because the sequence
+    /// numbers would restart under the same keys.
     private final Set<Long> usedPeerRunIds = new HashSet<>();
-    /// Associations of an earlier daemon. They decrypt a peer's packets until the peer has agreed on new ones with
-    /// this run.
+    /// The security associations of a previous daemon. These keep decrypting a peer's packets until the peer has
+    /// negotiated new associations with this daemon.
     private List<Xfrm.Association> staleAssociations;
     private Optional<OverlayKeys> keys = Optional.empty();
 
@@ -44,10 +45,10 @@ final class KernelTunnels {
         this.staleAssociations = staleAssociations;
     }
 
-    /// This node's side of the tunnels.
+    /// This node's side of an overlay's IPsec tunnels.
     ///
-    /// @param local source address of this host
-    /// @param inside a socket in the overlay's namespace, whose packets can only leave by IPsec
+    /// @param local the source address of this host
+    /// @param inside a socket in the overlay's namespace, whose packets can leave only through IPsec
     record LocalSide(KernelEncryption kernel, Inet4Address local, DatagramChannel inside) {}
 
     static KernelTunnels open(LocalSide ends, Peer.Context context) throws IOException {
@@ -56,8 +57,10 @@ final class KernelTunnels {
         return new KernelTunnels(ends, context, Xfrm.associations(ends.kernel().xfrm(), interfaceId));
     }
 
-    /// @throws IOException if the kernel refuses the new keys; the network must then be started again, because
-    ///     peers rely on them
+    /// Installs changed network keys in all tunnels.
+    ///
+    /// @throws IOException if the kernel rejects the new keys; the network must then be restarted, because peers
+    ///     rely on these keys
     void update(OverlayKeys next) throws IOException {
         if (keys.filter(next::equals).isPresent()) {
             return;
@@ -76,9 +79,10 @@ final class KernelTunnels {
         staleAssociations = staleAssociations.stream().filter(association -> !associations.contains(association)).toList();
     }
 
-    /// Handles a peer's run id that a handshake has confirmed.
+    /// Installs an IPsec tunnel after a handshake has confirmed a peer's run ID, replacing the tunnel from before
+    /// the peer's restart.
     ///
-    /// @return whether this kernel has just begun to decrypt packets of the peer's kernel
+    /// @return whether this kernel has just become able to decrypt the peer's packets
     boolean onPeerRunConfirmed(Inet4Address peer, long peerRun) {
         KernelTunnel previous = tunnels.get(peer);
         if (previous != null && previous.peerRunId() == peerRun) {
@@ -106,9 +110,9 @@ final class KernelTunnels {
         }
     }
 
-    /// Handles what a peer reports about its kernel.
+    /// Updates a tunnel's negotiation state from the IPsec status in a peer's handshake message.
     ///
-    /// @param isResponse whether the message answers this node's challenge
+    /// @param isResponse whether the message responds to this node's challenge
     void onHandshake(Inet4Address peer, PeerHandshake handshake, boolean isResponse) throws IOException {
         KernelTunnel tunnel = tunnels.get(peer);
         if (tunnel == null || tunnel.peerRunId() != handshake.runId()) {
@@ -132,14 +136,16 @@ final class KernelTunnels {
         }
     }
 
-    /// What this node reports to a peer about its kernel.
+    /// The state of this node's IPsec tunnel, as reported to the peer in a handshake.
     ///
-    /// @param peerRun run id of the peer whose packets the kernel decrypts; 0 for none
+    /// @param peerRun the run ID of the peer whose packets the kernel decrypts; 0 for none
+    /// @param hasReceived whether such a packet has arrived
     record IpsecStatus(long peerRun, boolean hasReceived) {
         static final IpsecStatus NONE = new IpsecStatus(0, false);
     }
 
-    /// The report for a peer. It also sends a test packet by the kernel, until the peer has confirmed one.
+    /// Returns the IPsec status to send to a peer. Also sends a test packet through the tunnel, until the peer has
+    /// confirmed receipt.
     IpsecStatus report(InetAddress peer) {
         KernelTunnel tunnel = tunnels.get(peer);
         if (tunnel == null) {
@@ -162,13 +168,13 @@ final class KernelTunnels {
         }
     }
 
-    /// Whether a further handshake is needed to agree on encryption by the kernels.
+    /// Returns whether another handshake is needed to finish the IPsec negotiation with a peer.
     boolean isUndecided(InetAddress peer) {
         KernelTunnel tunnel = tunnels.get(peer);
         return tunnel != null && tunnel.peerState() == KernelTunnel.PeerState.UNKNOWN;
     }
 
-    /// What the kernel must contain for these tunnels.
+    /// Returns the security associations and the number of tunnels that the kernel must contain for this overlay.
     KernelEncryption.InstalledState expectedKernelState() {
         return new KernelEncryption.InstalledState(
                 tunnels.values().stream().flatMap(KernelTunnel::associations).collect(Collectors.toSet()),
@@ -180,7 +186,7 @@ final class KernelTunnels {
         return tunnel != null && tunnel.peerState() == KernelTunnel.PeerState.CONFIRMED;
     }
 
-    /// The peers whose kernels decrypt the packets of this one.
+    /// Returns the peers that have confirmed receiving and decrypting this node's IPsec packets.
     Set<InetAddress> confirmedPeers() {
         return tunnels.entrySet().stream()
                 .filter(tunnel -> tunnel.getValue().peerState() == KernelTunnel.PeerState.CONFIRMED)

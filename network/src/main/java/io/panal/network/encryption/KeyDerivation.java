@@ -7,20 +7,21 @@ import java.security.GeneralSecurityException;
 import javax.crypto.KDF;
 import javax.crypto.spec.HKDFParameterSpec;
 
-/// Derives keys from a network's key, each for one purpose: HKDF with SHA-256 (RFC 5869).
+/// Derives a separate key for each purpose from an overlay's secret, using HKDF with SHA-256 (RFC 5869).
 final class KeyDerivation {
     private static final int KEY_BYTES = 32;
     private static final int ASSOCIATION_BYTES = Xfrm.KEY_BYTES + Integer.BYTES;
 
     private KeyDerivation() {}
 
-    /// The key for frames from one run of a node to one run of another, in one network. Each pair of runs has its
-    /// own key, so no frame number repeats under a key.
+    /// Derives the key for a network's frames from a sender's run ID to a receiver's run ID. Each pair of daemon
+    /// runs has a separate key, so no nonce repeats under a key.
     static byte[] frameKey(byte[] secret, String network, long sender, long receiver) {
         return derive(secret, runIdSalt(sender, receiver), utf8("panal frames " + network), KEY_BYTES);
     }
 
-    /// The key material for the kernels: a key for IPsec, and four bytes for the receiver's SPI.
+    /// Derives the material for an IPsec security association between two daemon runs: the key, followed by four
+    /// bytes for the receiver's SPI.
     static byte[] ipsecKeyMaterial(byte[] secret, String network, long sender, long receiver) {
         return derive(secret, runIdSalt(sender, receiver), utf8("panal associations " + network), ASSOCIATION_BYTES);
     }
@@ -29,7 +30,7 @@ final class KeyDerivation {
         return ByteBuffer.allocate(16).putLong(sender).putLong(receiver).array();
     }
 
-    /// The key by which members of a network authenticate handshakes.
+    /// Derives the HMAC key with which the nodes of a network authenticate handshake messages.
     static byte[] handshakeKey(byte[] secret, String network) {
         return derive(secret, new byte[0], utf8("panal greetings " + network), KEY_BYTES);
     }

@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.function.LongPredicate;
 
-/// Answers ARP requests (RFC 826) and neighbour solicitations (RFC 4861) for remote endpoints. No other node must be
-/// request, because an endpoint's MAC follows from its address.
+/// Responds locally to ARP requests (RFC 826) and neighbour solicitations (RFC 4861) for remote endpoints. No
+/// other node needs to be queried, because an endpoint's MAC is derived from the IP address.
 final class NeighbourReplies {
     private static final int ETHER_TYPE_OFFSET = 12;
     private static final int ETHER_TYPE_ARP = 0x0806;
@@ -23,8 +23,10 @@ final class NeighbourReplies {
 
     private NeighbourReplies() {}
 
-    /// @param isRemoteMac whether a remote endpoint has this MAC
-    /// @return the reply frame; empty if the frame is no such request, or asks for another address
+    /// Builds the reply to an ARP request or neighbour solicitation.
+    ///
+    /// @param isRemoteMac the test whether a MAC belongs to a remote endpoint
+    /// @return the reply frame; empty if the frame is not a request for a remote endpoint
     static Optional<byte[]> reply(byte[] frame, int length, LongPredicate isRemoteMac) {
         ByteBuffer request = ByteBuffer.wrap(frame, 0, length);
         int type = request.getShort(ETHER_TYPE_OFFSET) & 0xffff;
@@ -75,7 +77,7 @@ final class NeighbourReplies {
         return Optional.of(reply.array());
     }
 
-    /// The checksum of the ICMPv6 message, including the pseudo header (RFC 4443, RFC 1071).
+    /// Computes the checksum of the frame's ICMPv6 message, including the pseudo header (RFC 4443, RFC 1071).
     private static short checksum(ByteBuffer frame) {
         int total = 32 + ICMPV6;
         for (int at = 22; at < ADVERTISEMENT_BYTES; at += 2) {
@@ -85,7 +87,9 @@ final class NeighbourReplies {
         return (short) ~(total + (total >>> 16));
     }
 
-    /// @param address the last four bytes of an endpoint's address
+    /// Returns an endpoint's MAC, `02:42` followed by four address bytes, in the lower 48 bits.
+    ///
+    /// @param address the last four bytes of the endpoint's IP address
     private static long mac(int address) {
         return ENDPOINT_MAC_PREFIX | Integer.toUnsignedLong(address);
     }

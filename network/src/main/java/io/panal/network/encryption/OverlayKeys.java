@@ -5,10 +5,10 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The keys of one network, as the managers distribute them.
+/// The encryption keys of an overlay network, as distributed by the managers.
 ///
-/// @param present generation of the key for encryption; the others only decrypt
-/// @param secrets the secrets, by generation
+/// @param present the generation of the key used for encryption; the other keys only decrypt
+/// @param secrets the keys, by generation
 public record OverlayKeys(int present, SortedMap<Integer, byte[]> secrets) {
     public OverlayKeys {
         secrets = new TreeMap<>(secrets);
@@ -17,7 +17,7 @@ public record OverlayKeys(int present, SortedMap<Integer, byte[]> secrets) {
         }
     }
 
-    /// The key of a generation; empty if it was removed, or has not arrived yet.
+    /// Returns the key of a generation, or empty if the key has been retired or has not arrived yet.
     Optional<byte[]> secret(int generation) {
         return Optional.ofNullable(secrets.get(generation));
     }
@@ -36,7 +36,7 @@ public record OverlayKeys(int present, SortedMap<Integer, byte[]> secrets) {
         return 31 * present + secrets.keySet().hashCode();
     }
 
-    /// Leaves out the secrets, which must not be logged.
+    /// Lists the key generations without the secrets, which must not be logged.
     @Override
     public String toString() {
         return "Keys[present=" + present + ", known=" + secrets.keySet() + "]";

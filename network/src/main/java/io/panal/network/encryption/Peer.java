@@ -11,8 +11,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// Another node of an encrypted network: its current run id, and the keys for frames to and from it. It is kept as
-/// long as the network is on this node, so that frame numbers never start again.
+/// The session state for another node of an encrypted overlay: the node's current run ID, and the frame keys for
+/// both directions.
+///
+/// The state is kept as long as the network is on this node, so that sequence numbers never restart.
 final class Peer {
     private static final int QUEUED_FRAMES_MAX = 32;
     private static final long HANDSHAKE_INTERVAL_MIN_NANOS = 200_000_000;
@@ -28,14 +30,17 @@ final class Peer {
     private long lastSequenceNumber;
     private long lastHandshakeNanos;
 
-    /// What all peers in one network share.
+    /// The identifiers that all peers of an encrypted overlay share on this node.
     ///
-    /// @param runId the run id of this node's daemon in this network: 64 random bits
+    /// @param runId the 64 random bits that identify the current run of this daemon in this network
     record Context(String network, int vni, long runId) {}
 
+    /// The encryptor for outgoing frames, with the generation of the underlying key.
     private record CachedEncryptor(int generation, Frames.Encryptor encryptor) {}
 
-    /// @param now a reading of [System#nanoTime]
+    /// Creates the state for a peer with which no handshake has taken place yet.
+    ///
+    /// @param now the current [System#nanoTime]
     Peer(byte[] address, Context context, long now) {
         this.address = address.clone();
         this.context = context;
@@ -62,7 +67,7 @@ final class Peer {
         return runId.isPresent() && runId.getAsLong() == claimed;
     }
 
-    /// Whether to send a handshake now. After true it returns false for a while.
+    /// Applies the handshake rate limit: returns true at most once per 200 ms.
     boolean tryAcquireHandshake(long now) {
         boolean mayContact = now - lastHandshakeNanos >= HANDSHAKE_INTERVAL_MIN_NANOS;
         lastHandshakeNanos = mayContact ? now : lastHandshakeNanos;
@@ -73,13 +78,16 @@ final class Peer {
         return now - lastHandshakeNanos >= HANDSHAKE_REFRESH_NANOS;
     }
 
-    /// The challenge for the peer; it stays the same until the peer has responded.
+    /// Returns the random challenge for the next handshake. The value stays the same until the peer has responded.
     long challenge(RandomNumbers random) {
         challenge = challenge == 0 ? random.next() : challenge;
         return challenge;
     }
 
-    /// @return whether the message answers the last challenge, so that its run id is the peer's current one
+    /// Adopts the run ID in a handshake message if the message responds to the pending challenge. A new run ID
+    /// discards the frame keys.
+    ///
+    /// @return whether the response was valid, which proves that the run ID is current
     boolean acceptResponse(PeerHandshake handshake) {
         if (handshake.response() == 0 || handshake.response() != challenge) {
             return false;
@@ -93,7 +101,8 @@ final class Peer {
         return true;
     }
 
-    /// Keeps a frame until the peer's run id is known. If the queue is full, the oldest frame is dropped.
+    /// Queues an outgoing frame until the handshake has provided the peer's run ID. If the queue is full, drops
+    /// the oldest frame.
     void queueFrame(byte[] frame) {
         if (queuedFrames.size() == QUEUED_FRAMES_MAX) {
             queuedFrames.removeFirst();
@@ -107,7 +116,8 @@ final class Peer {
         return kept;
     }
 
-    /// The header of the next frame. Numbers are never used again, not even with another key.
+    /// Returns the header for the next outgoing frame. Sequence numbers are never reused, not even with another
+    /// key.
     Frames.Header nextHeader(OverlayKeys keys) {
         lastSequenceNumber++;
         return new Frames.Header(context.vni(), keys.present(), context.runId(), lastSequenceNumber);
@@ -126,7 +136,8 @@ final class Peer {
         return current.encryptor();
     }
 
-    /// The decryptor for a key's generation; empty if the key was removed, or has not arrived yet.
+    /// Returns the decryptor for this peer's frames under a key generation, or empty if the key has been retired
+    /// or has not arrived yet.
     Optional<Frames.Decryptor> decryptor(int generation, OverlayKeys keys) {
         return keys.secret(generation)
                 .map(secret -> decryptors.computeIfAbsent(
@@ -139,8 +150,9 @@ final class Peer {
         decryptors.keySet().removeIf(generation -> keys.secret(generation).isEmpty());
     }
 
-    /// Random numbers, never 0.
+    /// A source of nonzero random numbers for challenges and run IDs.
     interface RandomNumbers {
+        /// Returns a random 64-bit number other than 0.
         long next();
     }
 }

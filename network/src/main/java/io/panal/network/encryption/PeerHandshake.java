@@ -10,18 +10,18 @@ import java.util.Optional;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/// A message by which two nodes learn each other's current run id, by challenge and response.
+/// A challenge-response message through which two nodes exchange their current run IDs.
 ///
-/// A run id identifies one run of a node's daemon. A node trusts a run id only together with the response to its own
-/// random challenge. So nobody who has recorded earlier packets can make a node accept an old run id, or old frames
-/// after a restart.
+/// A run ID identifies a single run of a node's daemon. A node trusts a run ID only in a response to the node's
+/// own random challenge. An attacker who replays recorded packets therefore cannot make a node accept an old run
+/// ID, or old frames after a restart.
 ///
-/// @param runId the run id of the sender, in this network
-/// @param challenge the receiver returns it in its response; 0 asks for no response
-/// @param response the receiver's challenge; 0 if this is no response
-/// @param decrypts run id of the receiver whose packets the sender's kernel decrypts; 0 for none
-/// @param hasReceived whether the sender's kernel has received such a packet
-/// @param from the sender's address, as other nodes know it
+/// @param runId the sender's run ID in this network
+/// @param challenge the value that the receiver must echo; 0 requests no response
+/// @param response the echo of the receiver's challenge; 0 if this message is not a response
+/// @param decrypts the receiver's run ID for which the sender's kernel has IPsec keys; 0 for none
+/// @param hasReceived whether the sender's kernel has received such an IPsec packet
+/// @param from the sender's advertised address
 record PeerHandshake(
         int vni,
         int generation,
@@ -31,6 +31,7 @@ record PeerHandshake(
         long decrypts,
         boolean hasReceived,
         InetAddress from) {
+    /// The first byte of a packet that contains a handshake rather than an encrypted frame.
     static final byte PACKET_TYPE = 2;
 
     private static final int CONTENT_BYTES = 45;
@@ -39,7 +40,8 @@ record PeerHandshake(
     private static final int VNI_BITS = 24;
     private static final int ADDRESS_BYTES = 4;
 
-    /// Reads a message; empty if the packet is none. Its sender is unknown until [#isAuthentic] has checked it.
+    /// Parses a handshake message, or returns empty for any other packet. The content is untrusted until verified
+    /// by [#isAuthentic].
     static Optional<PeerHandshake> read(byte[] packet, int length) throws UnknownHostException {
         if (length != PACKET_BYTES || packet[0] != PACKET_TYPE) {
             return Optional.empty();
@@ -56,7 +58,9 @@ record PeerHandshake(
                 InetAddress.getByAddress(Arrays.copyOfRange(packet, CONTENT_BYTES - ADDRESS_BYTES, CONTENT_BYTES))));
     }
 
-    /// @param to the receiver's address, as other nodes know it
+    /// Serializes this message, and appends an HMAC tag that also covers the receiver's address.
+    ///
+    /// @param to the receiver's advertised address
     byte[] encode(byte[] key, byte[] to) {
         ByteBuffer packet = ByteBuffer.allocate(PACKET_BYTES);
         packet.putInt((PACKET_TYPE << VNI_BITS) | vni).putInt(generation).putLong(runId);
@@ -66,7 +70,7 @@ record PeerHandshake(
         return packet.array();
     }
 
-    /// Whether a sender with the key has written the packet for this receiver.
+    /// Verifies the HMAC tag, which proves that a holder of the key created the packet for this receiver.
     static boolean isAuthentic(byte[] packet, byte[] key, byte[] receiver) {
         byte[] actual = Arrays.copyOfRange(packet, CONTENT_BYTES, PACKET_BYTES);
         return MessageDigest.isEqual(actual, Arrays.copyOf(computeHmac(key, packet, receiver), TAG_BYTES));

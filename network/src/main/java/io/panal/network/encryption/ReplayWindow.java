@@ -1,11 +1,11 @@
 package io.panal.network.encryption;
 
-/// Remembers which frame numbers of a sender have been accepted. Each number is accepted once, in any order, unless
-/// it is much lower than the highest one.
+/// Detects replayed frames with a sliding window of a sender's sequence numbers. Each number is accepted once, in
+/// any order, unless far below the highest accepted number.
 ///
 /// Source: RFC 6479.
 final class ReplayWindow {
-    /// How much lower a number may be; a power of two.
+    /// The size of the window in sequence numbers, which limits the tolerated reordering. Must be a power of two.
     static final int WIDTH = 4096;
 
     private static final int WORDS = WIDTH / 64;
@@ -13,7 +13,7 @@ final class ReplayWindow {
     private final long[] acceptedBitmap = new long[WORDS];
     private long highestAccepted;
 
-    /// Whether a number may be accepted; 0 never.
+    /// Returns whether a sequence number is positive, not too old for the window, and not yet accepted.
     boolean isAcceptable(long number) {
         if (number <= 0 || highestAccepted - number >= WIDTH - 64) {
             return false;
@@ -21,7 +21,8 @@ final class ReplayWindow {
         return number > highestAccepted || (acceptedBitmap[wordIndex(number)] & bitMask(number)) == 0;
     }
 
-    /// Marks a number as accepted. Call it only after the frame's tag has been verified.
+    /// Records a sequence number as accepted, and advances the window. Must be called only after the frame's tag
+    /// has been verified.
     void mark(long number) {
         if (number > highestAccepted) {
             long steps = Math.min(WORDS, (number >>> 6) - (highestAccepted >>> 6));

@@ -6,14 +6,14 @@ import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.nio.channels.DatagramChannel;
 
-/// The interface of an encrypted network, in its overlay's namespace.
+/// The TAP interface and UDP socket that the daemon holds in an encrypted overlay's namespace.
 ///
-/// @param tap frames for remote endpoints arrive here, to be encrypted by this process
-/// @param inside a socket in the namespace, whose packets can only leave by IPsec
+/// @param tap the interface at which frames for remote endpoints arrive, to be encrypted by this process
+/// @param inside a socket whose packets can leave the namespace only through IPsec
 public record TunnelDevice(TapDevice tap, DatagramChannel inside) implements Closeable {
-    /// Opens both in the calling thread's namespace, where they stay.
+    /// Opens the TAP interface and the socket in the calling thread's network namespace, to which both stay bound.
     ///
-    /// @throws IOException if this host lacks something; the message says what
+    /// @throws IOException if this host lacks a required feature; the message names the feature
     public static TunnelDevice openHere(String device) throws IOException {
         TapDevice tap = TapDevice.openHere(device);
         try {

@@ -8,21 +8,22 @@ import java.net.InetAddress;
 import java.util.Map;
 import java.util.Optional;
 
-/// The options of Docker's bridge driver. `OptionKeys` decides about the others.
+/// The parsed options of Docker's bridge driver. `OptionKeys` handles all other option keys.
 ///
-/// @param device the bridge's name; empty to choose one
-/// @param isIccEnabled `enable_icc`: whether its containers can reach each other
-/// @param bindingAddress address for published ports without an own one; empty for all addresses
-/// @param mtu in bytes; 0 for the kernel's default
+/// @param device the bridge's interface name; empty to generate a name
+/// @param isIccEnabled whether containers can reach each other (`enable_icc`)
+/// @param bindingAddress the default host address for published ports; empty for all addresses
+/// @param mtu the MTU in bytes; 0 for the kernel's default
 record BridgeOptions(String device, boolean isIccEnabled, boolean masquerade, String bindingAddress, int mtu) {
     static final String NAME = "com.docker.network.bridge.name";
     static final String ICC = "com.docker.network.bridge.enable_icc";
     static final String MASQUERADE = "com.docker.network.bridge.enable_ip_masquerade";
     static final String BINDING = "com.docker.network.bridge.host_binding_ipv4";
     static final String MTU = "com.docker.network.driver.mtu";
-    /// These two end with the family's number.
+    /// The key of the gateway mode option, without the final `4` or `6`.
     private static final String GATEWAY_MODE_PREFIX = "com.docker.network.bridge.gateway_mode_ipv";
 
+    /// The key of the option for the source NAT address, without the final `4` or `6`.
     private static final String HOST_IP_PREFIX = "com.docker.network.host_ipv";
     private static final Map<String, BridgeNetwork.Mode> MODES = Map.of(
             "nat", BridgeNetwork.Mode.NAT,
@@ -32,7 +33,9 @@ record BridgeOptions(String device, boolean isIccEnabled, boolean masquerade, St
     private static final int INTERFACE_NAME_LENGTH_MAX = 15;
     private static final int MTU_MAX = 65_535;
 
-    /// @throws InvalidNetworkException in dockerd's words
+    /// Parses the driver options of a bridge network.
+    ///
+    /// @throws InvalidNetworkException with dockerd's message, if a value is invalid
     static BridgeOptions of(Map<String, String> options) throws InvalidNetworkException {
         return new BridgeOptions(
                 validateInterfaceName(options.getOrDefault(NAME, "")),
@@ -42,9 +45,9 @@ record BridgeOptions(String device, boolean isIccEnabled, boolean masquerade, St
                 parseMtu(options.getOrDefault(MTU, "")));
     }
 
-    /// Reads the gateway mode and the host's address of one family.
+    /// Parses the gateway mode and the source NAT address for IPv4 or IPv6.
     ///
-    /// @throws InvalidNetworkException in dockerd's words, if it has some
+    /// @throws InvalidNetworkException if a value is invalid, with dockerd's message where available
     static BridgeNetwork.Gateway parseGateway(Map<String, String> options, boolean ipv6, boolean isInternal)
             throws InvalidNetworkException {
         String family = ipv6 ? "6" : "4";
@@ -66,7 +69,7 @@ record BridgeOptions(String device, boolean isIccEnabled, boolean masquerade, St
         return new BridgeNetwork.Gateway(mode, source.filter(address -> !address.isAnyLocalAddress()));
     }
 
-    /// Whether [#parseGateway] reads this option.
+    /// Returns whether an option key sets a gateway mode or a source NAT address, which [#parseGateway] parses.
     static boolean isGatewayOption(String key) {
         return key.startsWith(GATEWAY_MODE_PREFIX) || key.startsWith(HOST_IP_PREFIX);
     }
@@ -79,6 +82,7 @@ record BridgeOptions(String device, boolean isIccEnabled, boolean masquerade, St
         return name;
     }
 
+    /// Parses a boolean option that defaults to true.
     private static boolean parseFlag(Map<String, String> options, String key) throws InvalidNetworkException {
         String text = options.getOrDefault(key, "true");
         return Booleans.parse(text)

@@ -5,15 +5,16 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 
-/// Networks that only contain the configuration of others (`--config-only`), and networks based on them
+/// Implements configuration-only networks (`--config-only`), and the networks that inherit such a configuration
 /// (`--config-from`).
 final class ConfigOnlyNetworks {
     private ConfigOnlyNetworks() {}
 
-    /// Completes a request by the configuration network that it names, if any.
+    /// Returns the request with the options, labels and subnets of the `--config-from` network, if the request
+    /// names such a network.
     ///
-    /// @throws InvalidNetworkException in dockerd's words, if that network does not exist, or if the request itself
-    ///     has such options
+    /// @throws InvalidNetworkException with dockerd's message, if that network is missing or the request sets
+    ///     these fields too
     static NetworkRequest resolveConfigFrom(NetworkRequest request, Collection<LocalNetwork> networks)
             throws InvalidNetworkException {
         NetworkRequest.Kind kind = request.kind();
@@ -57,8 +58,7 @@ final class ConfigOnlyNetworks {
                 configuration.subnets().stream().map(LocalNetwork.Subnet::told).toList(),
                 configuration.addressOptions());
     }
-    /// Creates a configuration network. It gets no subnet, and nothing is created
-    /// in the kernel.
+    /// Builds a configuration-only network from a request. Allocates no subnet, and creates nothing in the kernel.
     static LocalNetwork create(NetworkRequest request, String id) throws InvalidNetworkException {
         NetworkRequest.Kind kind = request.kind();
         if (kind.internal() || kind.attachable()) {

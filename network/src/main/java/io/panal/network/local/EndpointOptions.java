@@ -9,17 +9,18 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A client's options for a container's interface in one network (`--network name=N,driver-opt=...`).
+/// The driver options of a container's interface in a network (`--network name=N,driver-opt=...`).
 ///
-/// @param device   the interface's name; empty for the first free one
-/// @param settings kernel settings by their paths below `/proc/sys/net`, where `IFNAME` stands for the
-///   interface
+/// @param device the interface name; empty for the first free name
+/// @param settings the sysctl values by path below `/proc/sys/net`, where `IFNAME` stands for the interface
 public record EndpointOptions(String device, Map<String, String> settings) {
     private static final String OPTION_PREFIX = "com.docker.network.endpoint.";
     private static final Pattern INTERFACE_NAME = Pattern.compile("[A-Za-z][A-Za-z0-9_.-]{0,14}");
     private static final Pattern SYSCTL_ASSIGNMENT = Pattern.compile("net\\.([a-z0-9]+)\\.([a-z]+)\\.IFNAME\\.([a-z0-9_]+)=(.*)");
 
-    /// @throws InvalidNetworkException for an unreadable option
+    /// Parses the endpoint options `ifname` and `sysctls`, and ignores all other options.
+    ///
+    /// @throws InvalidNetworkException if a value is malformed
     public static EndpointOptions of(Map<String, String> options) throws InvalidNetworkException {
         String device = "";
         Map<String, String> settings = new TreeMap<>();
@@ -52,14 +53,15 @@ public record EndpointOptions(String device, Map<String, String> settings) {
         return new EndpointOptions(device, settings);
     }
 
-    /// Whether the settings switch IPv6 off on the interface.
+    /// Returns whether the sysctls disable IPv6 on the interface.
     public boolean disablesIpv6() {
         return !settings.getOrDefault("ipv6/conf/IFNAME/disable_ipv6", "0").equals("0");
     }
 
-    /// Applies the settings to an interface.
+    /// Writes the sysctls for the named interface.
     ///
-    /// @param namespace path of the interface's network namespace
+    /// @param namespace the path of the interface's network namespace
+    /// @throws InvalidNetworkException if the kernel lacks a sysctl
     public void apply(Path namespace, String name) throws IOException {
         if (settings.isEmpty()) {
             return;

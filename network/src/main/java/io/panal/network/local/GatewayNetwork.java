@@ -12,29 +12,33 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 
-/// The network `docker_gwbridge`, by which the swarm's tasks reach the outside. It is created when a task needs it,
-/// or earlier by a user who chooses its subnet.
+/// Manages the network `docker_gwbridge`, which gives swarm tasks outbound access. The network is created when a
+/// task first needs access, or earlier by a user who chooses the subnet.
 ///
-/// Not for concurrent use.
+/// Not thread-safe.
 final class GatewayNetwork {
     static final String NAME = Sandbox.GATEWAY_NETWORK;
 
     private static final System.Logger LOG = System.getLogger(GatewayNetwork.class.getName());
 
-    /// The only accepted options, as Docker's manual gives them. The interface keeps its own name.
+    /// The only driver options accepted for `docker_gwbridge`, as listed in Docker's manual. The name option does
+    /// not rename Panal's interface.
     private static final Map<String, String> ACCEPTED_OPTIONS =
             Map.of(BridgeOptions.NAME, NAME, BridgeOptions.ICC, "false", BridgeOptions.MASQUERADE, "true");
 
     private final DurableFile addressFile;
     private final Optional<Dataplane> dataplane;
 
-    /// @param directory the directory for the file with the chosen address
+    /// Creates a handle for the network, without reading or changing anything.
+    ///
+    /// @param directory the directory of the file that stores the user-defined address
     GatewayNetwork(Path directory, Optional<Dataplane> dataplane) {
         this.addressFile = new DurableFile(directory.resolve(NAME));
         this.dataplane = dataplane;
     }
 
-    /// Creates the bridge with the chosen address. A conflict is only logged, so that the daemon can start.
+    /// Recreates the bridge with the stored user-defined address, if any. A conflict is only logged, so that the
+    /// daemon can start.
     void load() {
         Optional<Cidr> chosen = loadStoredAddress();
         if (chosen.isPresent() && dataplane.isPresent()) {
@@ -46,7 +50,7 @@ final class GatewayNetwork {
         }
     }
 
-    /// A damaged file counts as missing.
+    /// Reads the bridge address that a user configured. Returns empty if the file is missing or corrupt.
     private Optional<Cidr> loadStoredAddress() {
         try {
             return addressFile.load().map(bytes -> Cidr.of(new String(bytes, StandardCharsets.UTF_8)));
@@ -56,12 +60,15 @@ final class GatewayNetwork {
         }
     }
 
-    /// The bridge's own address with its subnet's prefix; empty if the bridge does not exist.
+    /// Returns the bridge's address with the prefix length, or empty if the bridge does not exist.
     Optional<Cidr> address() throws IOException {
         return dataplane.isPresent() ? dataplane.get().hostNetworks().gatewayAddress() : loadStoredAddress();
     }
 
-    /// @throws InvalidNetworkException if the bridge exists, or if the request contains more than a subnet
+    /// Validates a request to create `docker_gwbridge`.
+    ///
+    /// @throws InvalidNetworkException if the bridge exists, or the request has more than a single IPv4 subnet and
+    ///     the standard options
     void validate(NetworkRequest request) throws IOException {
         if (address().isPresent()) {
             throw new InvalidNetworkException(
@@ -86,8 +93,8 @@ final class GatewayNetwork {
         }
     }
 
-    /// Saves the address after creating the bridge, so that a daemon does not repeat a failed attempt at each
-    /// start.
+    /// Creates the bridge in a user-defined subnet, and then stores the address. This order keeps the daemon from
+    /// repeating a failed attempt at each start.
     void create(LocalNetwork.Subnet subnet) throws IOException {
         Cidr gateway = new Cidr(subnet.gatewayAddress(), subnet.subnetCidr().prefix());
         if (dataplane.isPresent()) {
@@ -96,7 +103,9 @@ final class GatewayNetwork {
         addressFile.save(gateway.toString().getBytes(StandardCharsets.UTF_8));
     }
 
-    /// @throws InvalidNetworkException if the bridge does not exist, or is in use
+    /// Removes the gateway bridge and the stored address.
+    ///
+    /// @throws InvalidNetworkException if the bridge does not exist or is in use
     void remove() throws IOException {
         if (address().isEmpty()) {
             throw new InvalidNetworkException(

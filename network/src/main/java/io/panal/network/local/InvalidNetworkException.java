@@ -2,11 +2,11 @@ package io.panal.network.local;
 
 import java.io.IOException;
 
-/// The host cannot create, change or remove a network as requested. The message is for the user, in dockerd's words
-/// if it has some.
+/// Signals that a network cannot be created, changed or removed as requested. The message is for the user, in
+/// dockerd's wording where available.
 public final class InvalidNetworkException extends IOException {
     private static final long serialVersionUID = 1;
-    /// The kind of error, which the API maps to a status.
+    /// The category of the error, which the Engine API maps to an HTTP status.
     public enum Reason {
         INVALID,
         FORBIDDEN,
@@ -30,11 +30,12 @@ public final class InvalidNetworkException extends IOException {
         return new InvalidNetworkException(Reason.FORBIDDEN, message);
     }
 
-    /// The same kind of failure, with its context in front of the message.
+    /// Returns an exception with the same reason, and with `context` prefixed to the message.
     public InvalidNetworkException withContext(String context) {
         return new InvalidNetworkException(reason, context + ": " + getMessage());
     }
 
+    /// Returns the error category that determines the HTTP status.
     public Reason reason() {
         return reason;
     }

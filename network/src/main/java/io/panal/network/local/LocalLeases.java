@@ -12,17 +12,18 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// The IP addresses that containers have in the networks of this host. An owner is a container or task, and has one
-/// or two addresses in each of its networks.
+/// Allocates the IP addresses of host-local networks. An owner is a container or task, and has an IPv4 address, an
+/// IPv6 address or both in each attached network.
 final class LocalLeases {
+    /// The allocated addresses by owner, and then by network ID.
     private final Map<String, Map<String, List<Cidr>>> byOwner = new HashMap<>();
 
-    /// The addresses of an owner in a network.
+    /// Returns the addresses allocated to a container or task in a network, possibly none.
     List<Cidr> addressesOf(String owner, String networkId) {
         return byOwner.getOrDefault(owner, Map.of()).getOrDefault(networkId, List.of());
     }
 
-    /// The owners of addresses in a network.
+    /// Returns the IDs of the containers and tasks that have addresses in a network.
     Set<String> owners(String networkId) {
         Set<String> owners = new HashSet<>();
         byOwner.forEach((owner, leases) -> {
@@ -41,20 +42,20 @@ final class LocalLeases {
         byOwner.remove(owner);
     }
 
-    /// Releases an owner's addresses in these networks.
+    /// Releases the addresses of a container or task in the given networks.
     void releaseIn(String owner, Set<String> networkIds) {
         byOwner.getOrDefault(owner, new HashMap<>()).keySet().removeAll(networkIds);
     }
 
-    /// Releases an owner's addresses in all other networks.
+    /// Releases the addresses of a container or task in all networks except the given networks.
     void releaseOthers(String owner, Set<String> networkIds) {
         byOwner.getOrDefault(owner, new HashMap<>()).keySet().retainAll(networkIds);
     }
 
-    /// Assigns addresses to an owner in several networks.
+    /// Allocates addresses to a container or task in several networks, all or nothing.
     ///
-    /// @return addresses by network id, IPv4 first
-    /// @throws InvalidNetworkException if an address is not available; the owner then keeps what it had
+    /// @return the addresses by network ID, IPv4 first
+    /// @throws InvalidNetworkException if an address is unavailable; earlier allocations are kept
     Map<String, List<Cidr>> assignAll(String owner, List<LocalNetworks.LeaseRequest> requests)
             throws InvalidNetworkException {
         Set<String> added = requests.stream()
@@ -77,8 +78,8 @@ final class LocalLeases {
         }
     }
 
-    /// Assigns addresses to an owner: those that it requests, or else the lowest free ones. An owner that already
-    /// has addresses in the network keeps them.
+    /// Allocates the requested addresses, or else the lowest free addresses, to a container or task. Returns the
+    /// existing addresses if the owner is already in the network.
     List<Cidr> assign(String owner, LocalNetwork network, RequestedAddresses requested) throws InvalidNetworkException {
         List<Cidr> existing = addressesOf(owner, network.id());
         if (!existing.isEmpty()) {
@@ -105,7 +106,8 @@ final class LocalLeases {
         return assigned;
     }
 
-    /// The numbers of used and free addresses in a subnet.
+    /// Counts the used and free addresses of a subnet. The network, broadcast, gateway and auxiliary addresses
+    /// count as used.
     SubnetUsage usage(LocalNetwork network, LocalNetwork.Subnet subnet) {
         Cidr whole = subnet.subnetCidr();
         Cidr part = subnet.rangeCidr();
@@ -165,7 +167,7 @@ final class LocalLeases {
         return leased;
     }
 
-    /// The lowest unused address in a part of a subnet.
+    /// Returns the lowest unused host address in an IP range of a subnet, or empty if the range is full.
     static Optional<InetAddress> firstFree(Cidr subnet, Cidr range, Set<InetAddress> used) {
         InetAddress last = range.last();
         InetAddress candidate = range.network().address();
@@ -178,7 +180,8 @@ final class LocalLeases {
         return Optional.of(candidate);
     }
 
-    /// Whether a host can have the address: it is neither the subnet's network address nor its broadcast address.
+    /// Returns whether an address is assignable: neither the subnet's network address nor the IPv4 broadcast
+    /// address.
     static boolean isHostAddress(Cidr subnet, InetAddress address) {
         return !address.equals(subnet.network().address()) && (subnet.isIpv6() || !address.equals(subnet.last()));
     }

@@ -15,16 +15,16 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// A network of this host, as its JSON file contains it. The names of the components are the keys of the file.
+/// The stored definition of a host-local network. The component names are the keys of the JSON file.
 ///
-/// @param id 64 hexadecimal digits
-/// @param device name of the bridge, or of the parent interface; empty for a configuration network
-/// @param options the options, as the user gave them
-/// @param subnets IPv4 before IPv6
-/// @param addressOptions see [NetworkRequest#addressOptions]
-/// @param unusedSubnets see [NetworkRequest#unusedSubnets]
-/// @param hasGatewayOptions whether gateway modes and the host's addresses in its options have an effect. Release
-///     0.1.0 only stored them, and an upgrade must not change the traffic of its networks
+/// @param id the network ID of 64 hexadecimal digits
+/// @param device the name of the bridge or parent interface; empty for a configuration-only network
+/// @param options the driver options as the user specified
+/// @param subnets the subnets, IPv4 before IPv6
+/// @param addressOptions the IPAM options; see [NetworkRequest#addressOptions]
+/// @param unusedSubnets the ignored IPv6 subnets; see [NetworkRequest#unusedSubnets]
+/// @param hasGatewayOptions whether the gateway mode and host address options take effect. Release 0.1.0 only
+///     stored these options, and an upgrade must not change the traffic of existing networks
 public record LocalNetwork(
         String id,
         String name,
@@ -37,10 +37,10 @@ public record LocalNetwork(
         Optional<Map<String, String>> addressOptions,
         List<NetworkRequest.Subnet> unusedSubnets,
         boolean hasGatewayOptions) {
-    /// The network for containers without a chosen one.
+    /// The name of the default network, for containers started without `--network`.
     public static final String DEFAULT = "bridge";
 
-    /// The driver of configuration networks (`--config-only`).
+    /// The driver name of configuration-only networks (`--config-only`).
     public static final String CONFIG_ONLY_DRIVER = "null";
 
     private static final Cidr ALL_IPV4 = Cidr.of("0.0.0.0/0");
@@ -54,11 +54,13 @@ public record LocalNetwork(
         unusedSubnets = List.copyOf(unusedSubnets);
     }
 
-    /// @param cidr such as `10.1.2.0/24`
-    /// @param range the part of the subnet that containers get addresses from
-    /// @param gateway the bridge's own address, or that of the outside router
-    /// @param asked whether a user chose the subnet; only then can containers choose addresses in it
-    /// @param told the user's request, for `docker network inspect`
+    /// An allocated subnet of a host-local network.
+    ///
+    /// @param cidr the subnet, such as `10.1.2.0/24`
+    /// @param range the part of the subnet from which containers get addresses
+    /// @param gateway the address of the bridge or of the external router
+    /// @param asked whether a user specified the subnet; only then can containers request static addresses
+    /// @param told the subnet as requested, for `docker network inspect`
     public record Subnet(String cidr, String range, String gateway, boolean asked, NetworkRequest.Subnet told) {
         Cidr subnetCidr() {
             return Cidr.of(cidr);
@@ -73,21 +75,22 @@ public record LocalNetwork(
         }
     }
 
-    /// The driver's name, as dockerd shows it.
+    /// Returns the driver name in dockerd's spelling: `bridge`, `macvlan`, `ipvlan` or `null`.
     public String driver() {
         return kind.driver().isEmpty() ? DEFAULT : kind.driver();
     }
 
+    /// Returns whether this network uses the `bridge` driver.
     public boolean isBridge() {
         return kind.driver().isEmpty();
     }
 
-    /// Whether it only contains the configuration of others (`--config-only`).
+    /// Returns whether this network only holds configuration for other networks (`--config-only`).
     public boolean isConfigOnly() {
         return kind.driver().equals(CONFIG_ONLY_DRIVER);
     }
 
-    /// The macvlan or ipvlan network for the data plane.
+    /// Converts this macvlan or ipvlan network to the desired state for the data plane.
     ParentNetwork toParentNetwork() {
         try {
             ParentOptions parent = ParentOptions.of(kind.driver(), options, id);
@@ -114,18 +117,20 @@ public record LocalNetwork(
         }
     }
 
-    /// Other subnets that its containers reach without a next hop.
+    /// Returns the additional subnets that containers reach without a next hop. Non-empty only for ipvlan's l3
+    /// modes.
     public List<String> onLinkSubnets() {
         return isBridge() || isConfigOnly()
                 ? List.of()
                 : toParentNetwork().onLinkSubnets().stream().map(Cidr::toString).toList();
     }
 
+    /// Returns whether this is the default network, named `bridge`.
     public boolean isDefault() {
         return name.equals(DEFAULT);
     }
 
-    /// The bridge for the data plane.
+    /// Converts this bridge network to the desired state for the data plane.
     BridgeNetwork toBridgeNetwork() {
         BridgeOptions bridge = bridgeOptions();
         return new BridgeNetwork(
@@ -153,8 +158,8 @@ public record LocalNetwork(
         }
     }
 
-    /// A container's published port as this bridge provides it: on the network's address if it names none, and
-    /// without a port of the host if all its families are routed.
+    /// Applies this bridge's settings to a container's published port. The host address defaults to the network's
+    /// binding address, and no host port is used if all of the port's address families are in `routed` mode.
     public TaskNetwork.HostPort resolveHostPort(TaskNetwork.HostPort requestedPort) {
         String address = requestedPort.address().isEmpty() ? bridgeOptions().bindingAddress() : requestedPort.address();
         var port = new TaskNetwork.HostPort(requestedPort.protocol(), requestedPort.publishedPort(), requestedPort.targetPort(), address);
@@ -163,10 +168,10 @@ public record LocalNetwork(
                 : port;
     }
 
-    /// The addresses that an interface on this network gets of those that it has leased.
+    /// Returns the allocated addresses that an interface can use, omitting IPv6 addresses if IPv6 is disabled.
     ///
-    /// @param hasIpv6 false if IPv6 is switched off on the interface
-    /// @throws InvalidNetworkException if none is left
+    /// @param hasIpv6 whether IPv6 is enabled on the interface
+    /// @throws InvalidNetworkException if IPv6 is disabled and the network has no IPv4
     public List<String> usableAddresses(List<Cidr> leased, boolean hasIpv6) throws InvalidNetworkException {
         if (!hasIpv6 && subnet(false).isEmpty()) {
             throw InvalidNetworkException.invalid(
@@ -179,14 +184,15 @@ public record LocalNetwork(
                 .toList();
     }
 
-    /// Whether the network has this family, and routes it.
+    /// Returns whether the network has the given address family with the gateway mode `routed`.
     public boolean isRouted(boolean ipv6) {
         return isRouted(family -> family == ipv6);
     }
 
-    /// Whether the network has some of these families, and routes all of those.
+    /// Returns whether the network has any of the selected address families, and all such families use the gateway
+    /// mode `routed`.
     ///
-    /// @param families tests `true` for IPv6
+    /// @param families the selector, called with true for IPv6 and false for IPv4
     private boolean isRouted(Predicate<Boolean> families) {
         List<BridgeNetwork.Mode> modes = Stream.of(false, true)
                 .filter(families.and(ipv6 -> subnet(ipv6).isPresent()))
@@ -196,7 +202,7 @@ public record LocalNetwork(
         return modes.equals(List.of(BridgeNetwork.Mode.ROUTED));
     }
 
-    /// A sentence for each part of the request that has no effect.
+    /// Returns a warning for each requested option or subnet that has no effect.
     public List<String> warnings() {
         return Stream.of(
                         kind.optionKeys().map(keys -> keys.warnings(options)).orElse(List.of()),
@@ -208,7 +214,8 @@ public record LocalNetwork(
                 .toList();
     }
 
-    /// The options that Docker honours and that have no effect here, because release 0.1.0 has stored them.
+    /// Returns the keys of the options that Docker honours but that have no effect here, in a network created by
+    /// release 0.1.0.
     List<String> ineffectiveOptions() {
         if (isDefault()) {
             // The daemon has written its options, as Docker's does.
@@ -223,13 +230,13 @@ public record LocalNetwork(
         return Stream.concat(refused, ofGateway).toList();
     }
 
-    /// The address of this host for published ports without an own one: an empty text for all addresses, and none
-    /// if the network routes all its families.
+    /// Returns the default host address for published ports, where an empty string means all addresses. Returns an
+    /// empty optional if all address families are in `routed` mode.
     public Optional<String> defaultBindingAddress() {
         return isRouted(_ -> true) ? Optional.empty() : Optional.of(bridgeOptions().bindingAddress());
     }
 
-    /// The options were checked before the network was created.
+    /// Parses the stored bridge options, which were already validated when the network was created.
     private BridgeOptions bridgeOptions() {
         try {
             return BridgeOptions.of(options);
@@ -239,7 +246,7 @@ public record LocalNetwork(
         }
     }
 
-    /// The first subnet of a family.
+    /// Returns the network's first IPv6 or IPv4 subnet, if any.
     Optional<Subnet> subnet(boolean ipv6) {
         return subnets.stream()
                 .filter(subnet -> subnet.subnetCidr().isIpv6() == ipv6)

@@ -22,9 +22,10 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// The networks of this host: each is stored in a file and created in the kernel. Safe for concurrent use.
+/// Creates, lists and removes host-local networks, and allocates container addresses. Each network is stored in a
+/// file and set up in the kernel. Thread-safe.
 ///
-/// The default network is created together with the first other one, or with its first container.
+/// The default network is created lazily, with the first other network or the first attached container.
 public final class LocalNetworks {
     private static final System.Logger LOG = System.getLogger(LocalNetworks.class.getName());
     private static final int ID_PREFIX_LENGTH_MIN = 3;
@@ -45,7 +46,8 @@ public final class LocalNetworks {
         this.gateway = new GatewayNetwork(directory, dataplane);
     }
 
-    /// Loads the networks of a directory, and the addresses of the attached containers and tasks.
+    /// Loads the networks stored in a directory, recovers the addresses of attached containers and tasks, and
+    /// reconciles the kernel.
     public static LocalNetworks open(Path directory, Dataplane dataplane, NetworkDefaults defaults) throws IOException {
         LocalNetworks opened = new LocalNetworks(directory, Optional.of(dataplane), defaults);
         opened.load();
@@ -66,7 +68,7 @@ public final class LocalNetworks {
         return opened;
     }
 
-    /// For a host without a data plane: networks can be created and listed, but not used.
+    /// Loads the stored networks on a host without a data plane. Networks can be created and listed, but not used.
     public static LocalNetworks withoutDataplane(Path directory) throws IOException {
         return withoutDataplane(directory, NetworkDefaults.DEFAULT);
     }
@@ -78,8 +80,8 @@ public final class LocalNetworks {
         return opened;
     }
 
-    /// Removes the default network if the daemon's settings for it have changed, unless it is in use. It is created
-    /// again when it is needed.
+    /// Removes the default network if the daemon's settings have changed and no container is attached. The network
+    /// is recreated on demand.
     private void removeOutdatedDefault() throws IOException {
         Optional<LocalNetwork> existing =
                 networks.values().stream().filter(LocalNetwork::isDefault).findFirst();
@@ -109,6 +111,7 @@ public final class LocalNetworks {
         }
     }
 
+    /// Passes all stored networks to the data plane, and returns the problem messages.
     private List<String> reconcileDataplane() throws IOException {
         List<BridgeNetwork> bridges = new ArrayList<>();
         List<ParentNetwork> others = new ArrayList<>();
@@ -127,8 +130,8 @@ public final class LocalNetworks {
         return found;
     }
 
-    /// All networks, the default one first, then by age. Networks of the swarm are left out, because the managers
-    /// list them.
+    /// Returns all host-local networks, the default network first and then by age. Omits swarm-scoped networks,
+    /// which the managers list.
     public List<LocalNetwork> list() {
         try (var _ = HeldLock.lock(lock)) {
             return networks.values().stream()
@@ -138,13 +141,13 @@ public final class LocalNetworks {
         }
     }
 
-    /// Whether a whole id belongs to a network of this host.
+    /// Returns whether a full network ID belongs to a host-local network.
     public boolean isLocal(String id) {
         return list().stream().anyMatch(network -> network.id().equals(id));
     }
 
-    /// Finds a network by name, id, or the beginning of an id. A beginning needs three digits, because `db` or `fe`
-    /// is more likely the name of a network of the swarm.
+    /// Finds a network by name, ID or unique ID prefix. A prefix needs at least three digits, because `db` or `fe`
+    /// is more likely the name of a swarm network.
     public Optional<LocalNetwork> find(String text) {
         List<LocalNetwork> all = list();
         return all.stream()
@@ -159,7 +162,7 @@ public final class LocalNetworks {
                 });
     }
 
-    /// The network for containers without a chosen one. It is created if needed.
+    /// Returns the default network `bridge`, creating the network on first use.
     public LocalNetwork defaultNetwork() throws IOException {
         try (var _ = HeldLock.lock(lock)) {
             Optional<LocalNetwork> existing =
@@ -172,28 +175,28 @@ public final class LocalNetworks {
         return buildNetwork(defaults.requestForDevice(DEFAULT_DEVICE), NetworkIds.fromName(LocalNetwork.DEFAULT), DEFAULT_DEVICE);
     }
 
-    /// The address of `docker_gwbridge` with its subnet's prefix; empty if it does not exist.
+    /// Returns the address and prefix length of `docker_gwbridge`, or empty if the bridge does not exist.
     public Optional<Cidr> gatewayAddress() throws IOException {
         return gateway.address();
     }
 
-    /// Removes `docker_gwbridge`.
+    /// Removes the network `docker_gwbridge`.
     ///
-    /// @throws InvalidNetworkException if it does not exist, or is in use
+    /// @throws InvalidNetworkException if the network does not exist or is in use
     public void removeGateway() throws IOException {
         try (var _ = HeldLock.lock(lock)) {
             gateway.remove();
         }
     }
 
-    /// Reads a client's request for [#create].
+    /// Converts the body of `POST /networks/create` into a request for [#create].
     public NetworkRequest parseRequest(CreateNetwork body) throws InvalidNetworkException {
         return NetworkRequest.of(body, defaults.options());
     }
 
-    /// Creates a network.
+    /// Validates a request, allocates subnets, stores the new network and sets the network up in the kernel.
     ///
-    /// @throws InvalidNetworkException if the request is invalid, or conflicts with another network
+    /// @throws InvalidNetworkException if the request is invalid or conflicts with another network
     public LocalNetwork create(NetworkRequest requested) throws IOException {
         try (var _ = HeldLock.lock(lock)) {
             if (requested.name().isBlank()) {
@@ -234,21 +237,23 @@ public final class LocalNetworks {
         }
     }
 
-    /// Adds the daemon's configured options, which apply only to bridges of users.
+    /// Adds the daemon's default driver options to a request for a user-defined bridge. Returns other requests
+    /// unchanged.
     private NetworkRequest withDefaults(NetworkRequest request) {
         boolean isOther = !request.kind().driver().isEmpty() || request.name().equals(GatewayNetwork.NAME);
         return isOther ? request : defaults.applyDefaultOptions(request);
     }
 
-    /// A network of the swarm that each node creates from its own configuration network.
+    /// A swarm-scoped network that each node instantiates from a local configuration-only network.
     ///
-    /// @param configFrom name of that configuration network
+    /// @param configFrom the name of that configuration-only network
     public record SwarmNetwork(String id, String name, String driver, boolean internal, String configFrom) {}
 
-    /// Attaches a task to such a network, which is created with its first task.
+    /// Allocates a task's addresses in a swarm-scoped network with a local driver, and creates the network for the
+    /// first task.
     ///
-    /// @param names the names of the task for others on this host
-    /// @throws InvalidNetworkException if this host lacks the configuration network
+    /// @param names the task's DNS names for other containers on this host
+    /// @throws InvalidNetworkException if this host lacks the configuration-only network
     public TaskNetwork.Attachment join(String taskId, SwarmNetwork requested, List<String> names) throws IOException {
         try (var _ = HeldLock.lock(lock)) {
             LocalNetwork existing = networks.get(requested.id());
@@ -275,7 +280,8 @@ public final class LocalNetworks {
         }
     }
 
-    /// Detaches all other tasks from the networks of the swarm, and removes those without tasks. Safe to repeat.
+    /// Releases the addresses in swarm-scoped networks of all tasks that the predicate rejects, and removes
+    /// networks left without tasks. Idempotent.
     public void retainTasks(Predicate<String> isKept) throws IOException {
         try (var _ = HeldLock.lock(lock)) {
             for (LocalNetwork network : List.copyOf(networks.values())) {
@@ -292,7 +298,7 @@ public final class LocalNetworks {
         }
     }
 
-    /// Creates a network with another driver than `bridge`.
+    /// Creates a macvlan, ipvlan or configuration-only network.
     private LocalNetwork createNonBridge(NetworkRequest request, String id) throws IOException {
         String driver = request.kind().driver();
         for (LocalNetwork other : networks.values()) {
@@ -312,8 +318,8 @@ public final class LocalNetworks {
         return storeAndCreate(buildNetwork(request, id, device));
     }
 
-    /// Chooses the subnet of `docker_gwbridge`. The network is not in [#list], because each node has it
-    /// anyway.
+    /// Creates `docker_gwbridge` with a user-defined subnet. The network is not in [#list], because every node has
+    /// this network anyway.
     private LocalNetwork createGateway(NetworkRequest request) throws IOException {
         gateway.validate(request);
         LocalNetwork chosen = buildNetwork(request, NetworkIds.fromName(GatewayNetwork.NAME), GatewayNetwork.NAME);
@@ -321,6 +327,7 @@ public final class LocalNetworks {
         return chosen;
     }
 
+    /// Builds the definition of a new network, with subnets that do not conflict with existing networks.
     private LocalNetwork buildNetwork(NetworkRequest request, String id, String device) throws IOException {
         List<Cidr> others = new ArrayList<>();
         networks.values().stream()
@@ -348,7 +355,8 @@ public final class LocalNetworks {
         return network;
     }
 
-    /// Stores the network before creating it, so that the next daemon completes an interrupted creation.
+    /// Stores a network and then sets the network up in the kernel, so that the next daemon completes an
+    /// interrupted creation. A failure removes the network again.
     private LocalNetwork storeAndCreate(LocalNetwork network) throws IOException {
         files.save(network);
         networks.put(network.id(), network);
@@ -372,9 +380,10 @@ public final class LocalNetworks {
         var _ = reconcileDataplane();
     }
 
-    /// Removes an unused network.
+    /// Removes a network from storage and from the kernel.
     ///
-    /// @throws InvalidNetworkException if it is in use
+    /// @throws InvalidNetworkException if containers are attached, or another network uses this network's
+    ///     configuration
     public void remove(LocalNetwork network) throws IOException {
         try (var _ = HeldLock.lock(lock)) {
             if (!leases.owners(network.id()).isEmpty()) {
@@ -391,14 +400,15 @@ public final class LocalNetworks {
         }
     }
 
-    /// Whether a container or task is attached to the network; always true for a configuration network.
+    /// Returns whether a container or task is attached to a network. Always true for a configuration-only network.
     public boolean isUsed(LocalNetwork network) {
         try (var _ = HeldLock.lock(lock)) {
             return !leases.owners(network.id()).isEmpty() || network.isConfigOnly();
         }
     }
 
-    /// The usage of each subnet; empty for a configuration network.
+    /// Returns the numbers of used and free addresses for each subnet of a network; an empty list for a
+    /// configuration-only network.
     public List<SubnetUsage> usage(LocalNetwork network) {
         try (var _ = HeldLock.lock(lock)) {
             return network.isConfigOnly()
@@ -409,34 +419,35 @@ public final class LocalNetworks {
         }
     }
 
-    /// Whether other networks are based on this configuration network.
+    /// Returns whether another network refers to this configuration-only network with `--config-from`.
     private boolean hasDependents(LocalNetwork network) {
         return network.isConfigOnly()
                 && networks.values().stream()
                         .anyMatch(other -> other.kind().like().equals(network.name()));
     }
 
-    /// The addresses that an owner wants in a network.
+    /// A request to allocate addresses for a container or task in a network.
     public record LeaseRequest(LocalNetwork network, RequestedAddresses addresses) {}
 
-    /// Assigns addresses in these networks to an owner. It keeps its addresses in others until [#releaseOthers].
+    /// Allocates addresses to a container or task in the requested networks. Addresses in other networks stay
+    /// allocated until [#releaseOthers].
     ///
-    /// @return addresses by network id, IPv4 first
-    /// @throws InvalidNetworkException if an address is not available; the owner then keeps what it had
+    /// @return the addresses by network ID, IPv4 first
+    /// @throws InvalidNetworkException if an address is unavailable; earlier allocations are kept
     public Map<String, List<Cidr>> lease(String owner, List<LeaseRequest> requests) throws InvalidNetworkException {
         try (var _ = HeldLock.lock(lock)) {
             return leases.assignAll(owner, requests);
         }
     }
 
-    /// Releases an owner's addresses in all other networks. Safe to repeat.
+    /// Releases the addresses of a container or task in all networks except the given networks. Idempotent.
     public void releaseOthers(String owner, Set<String> networkIds) {
         try (var _ = HeldLock.lock(lock)) {
             leases.releaseOthers(owner, networkIds);
         }
     }
 
-    /// Releases all addresses of an owner. Safe to repeat.
+    /// Releases all addresses of a container or task. Idempotent.
     public void release(String owner) {
         try (var _ = HeldLock.lock(lock)) {
             leases.release(owner);

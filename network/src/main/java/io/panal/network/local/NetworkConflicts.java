@@ -5,8 +5,8 @@ import io.panal.network.dataplane.HostNetworks;
 import io.panal.network.plan.Cidr;
 import java.util.Map;
 
-/// Checks whether a new network conflicts with an existing one, in dockerd's words, or with one of a Docker
-/// on the same host.
+/// Rejects a new network that conflicts with an existing network, using dockerd's messages, or with a network of a
+/// Docker daemon on the same host.
 final class NetworkConflicts {
     private NetworkConflicts() {}
 
@@ -18,7 +18,7 @@ final class NetworkConflicts {
         }
     }
 
-    /// Checks the names of a new bridge network and of its bridge.
+    /// Rejects a new bridge network whose name or interface name is already used by the other network.
     static void checkBridge(LocalNetwork other, NetworkRequest request, BridgeOptions options)
             throws InvalidNetworkException {
         checkName(other, request);
@@ -29,8 +29,8 @@ final class NetworkConflicts {
         }
     }
 
-    /// Refuses the names of Docker's and Panal's own bridges. Even if Docker does not have the bridge yet, it would
-    /// adopt it later.
+    /// Rejects interface names that are reserved for Docker's bridges and for Panal's gateway bridge. Even if
+    /// Docker has no such bridge yet, Docker would adopt the bridge later.
     static void checkDevice(String device) throws InvalidNetworkException {
         if (HostNetworks.isDockerBridgeName(device) || device.equals(HostNetworks.GATEWAY_DEVICE)) {
             throw InvalidNetworkException.forbidden(
@@ -42,9 +42,9 @@ final class NetworkConflicts {
         }
     }
 
-    /// Refuses a subnet that a bridge of Docker has, because the host could reach only one of the two.
+    /// Rejects a subnet that overlaps a Docker bridge, because the host could not route to both bridges.
     ///
-    /// @param dockerBridges addresses by interface
+    /// @param dockerBridges the addresses of Docker's bridges, by interface name
     static void checkSubnets(LocalNetwork network, Map<String, Cidr> dockerBridges) throws InvalidNetworkException {
         for (LocalNetwork.Subnet subnet : network.subnets()) {
             for (Map.Entry<String, Cidr> bridge : dockerBridges.entrySet()) {
@@ -62,11 +62,11 @@ final class NetworkConflicts {
         }
     }
 
-    /// Checks the parent interface of a new macvlan or ipvlan network. An ipvlan network needs its own parent, and
-    /// so does a macvlan network in mode `passthru`.
+    /// Rejects a new macvlan or ipvlan network that cannot share a parent interface with the other network. An
+    /// ipvlan network needs an exclusive parent, as does macvlan in `passthru` mode.
     ///
-    /// Networks of both drivers may name the same parent, but the kernel accepts only one kind of interface at a
-    /// time.
+    /// Networks of different drivers may name the same parent, but the kernel accepts only a single kind of
+    /// interface at a time.
     static void checkParent(LocalNetwork other, ParentOptions requested) throws InvalidNetworkException {
         if (!other.driver().equals(requested.childType().kind())
                 || !other.device().equals(requested.parent().device())) {

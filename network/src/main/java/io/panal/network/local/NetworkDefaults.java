@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// The daemon's settings for networks of this host.
+/// The daemon's configuration for host-local networks.
 ///
-/// @param pools the address pools for subnets that no user has chosen
-/// @param defaultNetwork the default network
-/// @param options the options of the bridge driver, for all other bridges
+/// @param pools the address pools for automatically allocated subnets
+/// @param defaultNetwork the settings of the default network `bridge`
+/// @param options the default driver options for all other bridges
 public record NetworkDefaults(AddressPools pools, NetworkRequest defaultNetwork, Map<String, String> options) {
-    /// The defaults without settings.
+    /// The values that apply if the daemon has no network settings.
     public static final NetworkDefaults DEFAULT =
             new NetworkDefaults(AddressPools.DEFAULT, defaultNetworkRequest(Traffic.DOCKER, false, List.of()), Map.of());
 
@@ -19,17 +19,20 @@ public record NetworkDefaults(AddressPools pools, NetworkRequest defaultNetwork,
         options = new TreeMap<>(options);
     }
 
-    /// @param betweenContainers whether its containers can reach each other
-    /// @param masquerade whether their packets to the outside get the host's address
-    /// @param published address for published ports without an own one
-    /// @param mtu in bytes
+    /// The traffic settings of the default bridge network.
+    ///
+    /// @param betweenContainers whether containers can reach each other
+    /// @param masquerade whether outbound packets get the host's source address
+    /// @param published the default host address for published ports
+    /// @param mtu the MTU in bytes
     public record Traffic(boolean betweenContainers, boolean masquerade, String published, int mtu) {
+        /// Docker's default settings for the default bridge network.
         public static final Traffic DOCKER = new Traffic(true, true, "0.0.0.0", 1500);
     }
 
-    /// The request for the default network.
+    /// Builds the request that creates the default network `bridge`.
     ///
-    /// @param subnets empty to let this host choose
+    /// @param subnets the configured subnets; empty for automatic allocation
     public static NetworkRequest defaultNetworkRequest(Traffic traffic, boolean ipv6, List<NetworkRequest.Subnet> subnets) {
         Map<String, String> options = Map.of(
                 "com.docker.network.bridge.default_bridge",
@@ -46,7 +49,7 @@ public record NetworkDefaults(AddressPools pools, NetworkRequest defaultNetwork,
                 LocalNetwork.DEFAULT, options, Map.of(), new NetworkRequest.Kind(false, false, ipv6), subnets);
     }
 
-    /// Whether an existing default network has these settings.
+    /// Returns whether an existing default network matches the daemon's current settings.
     boolean isAsDesired(LocalNetwork network) {
         Map<String, String> merged = new TreeMap<>(network.options());
         merged.remove(BridgeOptions.NAME);
@@ -59,7 +62,7 @@ public record NetworkDefaults(AddressPools pools, NetworkRequest defaultNetwork,
                         .equals(defaultNetwork.subnets());
     }
 
-    /// Adds the default options that a request lacks.
+    /// Returns the request with the default value for each driver option that the request does not set.
     NetworkRequest applyDefaultOptions(NetworkRequest request) {
         Map<String, String> all = new TreeMap<>(options);
         all.putAll(request.options());
@@ -67,7 +70,7 @@ public record NetworkDefaults(AddressPools pools, NetworkRequest defaultNetwork,
                 request.name(), all, request.labels(), request.kind(), request.subnets(), request.addressOptions());
     }
 
-    /// The request for the default network on a bridge with this name.
+    /// Returns the request that creates the default network on a bridge with the given interface name.
     NetworkRequest requestForDevice(String device) {
         Map<String, String> all = new TreeMap<>(defaultNetwork.options());
         all.put(BridgeOptions.NAME, device);

@@ -12,12 +12,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/// Stores the networks of this host, each in a JSON file that is named by its id.
+/// Stores each host-local network in a JSON file named after the network ID.
 record NetworkFiles(Path directory) {
     private static final System.Logger LOG = System.getLogger(NetworkFiles.class.getName());
     private static final String FILE_SUFFIX = ".json";
 
-    /// All stored networks, the oldest first. A damaged file is left out and stays, with a line in the log.
+    /// Reads all stored networks, oldest first. A corrupt file is logged, skipped and left in place.
     List<LocalNetwork> load() throws IOException {
         List<LocalNetwork> found = new ArrayList<>();
         for (Path file : Directories.listIfPresent(directory).stream()

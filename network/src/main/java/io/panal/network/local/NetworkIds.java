@@ -4,7 +4,7 @@ import io.panal.core.Hashes;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 
-/// The ids of networks and their endpoints: 64 hexadecimal digits.
+/// Generates the IDs of networks and endpoints, which have 64 hexadecimal digits.
 public final class NetworkIds {
     private static final int ID_BYTES = 32;
     private static final SecureRandom RANDOM = new SecureRandom();
@@ -17,7 +17,8 @@ public final class NetworkIds {
         return HexFormat.of().formatHex(bytes);
     }
 
-    /// The id that belongs to a name, for example of a built-in network. It is the same on each host.
+    /// Returns a deterministic ID for a name, such as the name of a built-in network. The ID is the same on every
+    /// host.
     public static String fromName(String name) {
         return Hashes.hex("network " + name);
     }

@@ -8,11 +8,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// A user's request for a network of this host.
+/// A user's request to create a host-local network.
 ///
-/// @param options the options of the driver, such as `com.docker.network.bridge.name`
-/// @param subnets empty to let this host choose
-/// @param addressOptions the options of the IPAM driver; stored, but without effect; empty if the client sent none
+/// @param options the driver options, such as `com.docker.network.bridge.name`
+/// @param subnets the requested subnets; empty for automatic allocation
+/// @param addressOptions the IPAM driver options, stored but without effect; empty if the client sent none
 public record NetworkRequest(
         String name,
         Map<String, String> options,
@@ -27,15 +27,16 @@ public record NetworkRequest(
         addressOptions = addressOptions.map(TreeMap::new);
     }
 
+    /// Creates a request without IPAM driver options.
     public NetworkRequest(
             String name, Map<String, String> options, Map<String, String> labels, Kind kind, List<Subnet> subnets) {
         this(name, options, labels, kind, subnets, Optional.empty());
     }
 
-    /// Reads the body of `POST /networks/create`. Its fields for the families of addresses come before the options
-    /// for them.
+    /// Parses the body of `POST /networks/create`. The fields that enable IPv4 and IPv6 take precedence over the
+    /// equivalent driver options.
     ///
-    /// @param defaults the daemon's options for bridges
+    /// @param defaults the daemon's default options for bridges
     static NetworkRequest of(CreateNetwork body, Map<String, String> defaults) throws InvalidNetworkException {
         // A network that only stores settings for others has no driver, whatever the request says.
         String driver = body.configOnly() ? LocalNetwork.CONFIG_ONLY_DRIVER : body.driver().equals("bridge") ? "" : body.driver();
@@ -65,6 +66,7 @@ public record NetworkRequest(
                 body.ipam().flatMap(CreateNetwork.Ipam::options));
     }
 
+    /// Returns the request field if set, or else the boolean driver option with the given key, or else empty.
     private static Optional<Boolean> resolveFlag(Optional<Boolean> field, Map<String, String> options, String key)
             throws InvalidNetworkException {
         String text = options.get(key);
@@ -76,19 +78,22 @@ public record NetworkRequest(
                         () -> InvalidNetworkException.invalid("driver-opt \"%s\" is not a valid bool".formatted(key))));
     }
 
-    /// The IPv6 subnets of a network without IPv6. They have no effect, as in Docker.
+    /// Returns the requested IPv6 subnets if IPv6 is disabled. Such subnets are ignored, as in Docker.
     public List<Subnet> unusedSubnets() {
         return subnets.stream()
                 .filter(requestedSubnet -> !kind.ipv6() && requestedSubnet.subnet().contains(":"))
                 .toList();
     }
 
-    /// @param internal whether the network is without access to the outside
-    /// @param attachable stored, but without effect: on one host all containers may attach
-    /// @param withoutIpv4 whether it has only IPv6 addresses
-    /// @param driver `macvlan`, `ipvlan`, `null` for a configuration network, or empty for a bridge
-    /// @param like name of the configuration network that it is based on (`--config-from`), or empty
-    /// @param ofSwarm whether it exists for tasks of services, and is removed after the last of them
+    /// The driver, scope and address families of a host-local network.
+    ///
+    /// @param internal whether the network has no external access
+    /// @param attachable whether `--attachable` was set; without effect, because all local containers may attach
+    /// @param withoutIpv4 whether the network is IPv6-only
+    /// @param driver the driver: `macvlan`, `ipvlan`, `null` for a configuration-only network, or empty for a
+    ///     bridge
+    /// @param like the name of the `--config-from` network, or empty
+    /// @param ofSwarm whether the network exists for service tasks, and is removed after the last task
     public record Kind(
             boolean internal,
             boolean attachable,
@@ -97,12 +102,13 @@ public record NetworkRequest(
             String driver,
             String like,
             boolean ofSwarm) {
-        /// For a bridge network.
+        /// Describes a bridge network with IPv4 enabled.
         public Kind(boolean internal, boolean attachable, boolean ipv6) {
             this(internal, attachable, ipv6, false, "", "", false);
         }
 
-        /// Empty for a configuration network, whose options are checked when a network takes them.
+        /// Returns the validation rules for the driver's options. Returns empty for a configuration-only
+        /// network, whose options are validated when another network inherits the options.
         Optional<OptionKeys> optionKeys() {
             return switch (driver) {
                 case "" -> Optional.of(OptionKeys.BRIDGE);
@@ -113,10 +119,12 @@ public record NetworkRequest(
         }
     }
 
-    /// @param subnet such as `10.1.2.0/24`
-    /// @param ipRange the part of the subnet that containers get addresses from; empty for all of it
-    /// @param gateway the bridge's own address; empty to choose one
-    /// @param auxiliary reserved addresses, by name
+    /// The IPAM configuration that a user requested for a subnet.
+    ///
+    /// @param subnet the subnet, such as `10.1.2.0/24`
+    /// @param ipRange the part from which containers get addresses; empty for the whole subnet
+    /// @param gateway the bridge's address; empty for automatic allocation
+    /// @param auxiliary the reserved addresses, by name
     public record Subnet(String subnet, String ipRange, String gateway, Map<String, String> auxiliary) {
         public Subnet {
             auxiliary = new TreeMap<>(auxiliary);

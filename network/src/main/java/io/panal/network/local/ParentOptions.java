@@ -5,7 +5,7 @@ import io.panal.network.plan.InterfaceNames;
 import io.panal.network.plan.ParentNetwork.Parent;
 import java.util.Map;
 
-/// The options of Docker's drivers macvlan and ipvlan. `OptionKeys` decides about the others.
+/// The parsed options of Docker's macvlan and ipvlan drivers. `OptionKeys` handles all other option keys.
 ///
 /// @param isRoutedByHost whether the host routes the containers' packets (ipvlan modes l3 and l3s)
 record ParentOptions(Parent parent, ChildType childType, boolean isRoutedByHost) {
@@ -14,14 +14,17 @@ record ParentOptions(Parent parent, ChildType childType, boolean isRoutedByHost)
     private static final int VLAN_ID_MAX = 4094;
     private static final int MACVLAN_MODE_PASSTHRU = 8;
 
-    /// Numbers of `linux/if_link.h`; the empty name stands for Docker's default.
+    /// Maps each `macvlan_mode` value to the constant from `linux/if_link.h`. The empty string stands for Docker's
+    /// default.
     private static final Map<String, Integer> MACVLAN_MODES =
             Map.of("", 4, "bridge", 4, "private", 1, "vepa", 2, "passthru", MACVLAN_MODE_PASSTHRU);
     private static final Map<String, Integer> IPVLAN_MODES = Map.of("", 0, "l2", 0, "l3", 1, "l3s", 2);
     private static final Map<String, Integer> IPVLAN_FLAGS = Map.of("", 0, "bridge", 0, "private", 1, "vepa", 2);
 
-    /// @param id the id of the network
-    /// @throws InvalidNetworkException in dockerd's words
+    /// Parses the parent, mode and flag options of a macvlan or ipvlan network.
+    ///
+    /// @param id the network ID, from which a substitute parent is named
+    /// @throws InvalidNetworkException with dockerd's message, if a value is invalid
     static ParentOptions of(String driver, Map<String, String> options, String id) throws InvalidNetworkException {
         Parent parent = parseParent(driver, options.getOrDefault(PARENT, ""), id);
         if (driver.equals(ChildType.MACVLAN)) {
@@ -33,11 +36,13 @@ record ParentOptions(Parent parent, ChildType childType, boolean isRoutedByHost)
         return new ParentOptions(parent, new ChildType(driver, mode, flag), mode != 0);
     }
 
-    /// Whether no other network can use the parent.
+    /// Returns whether the network needs exclusive use of the parent interface, as macvlan does in `passthru`
+    /// mode.
     boolean isExclusive() {
         return childType.kind().equals(ChildType.MACVLAN) && childType.mode() == MACVLAN_MODE_PASSTHRU;
     }
 
+    /// Translates an option such as `ipvlan_mode` into the kernel's constant, and rejects unknown values.
     private static int parseEnumOption(
             Map<String, Integer> constants, Map<String, String> options, String driver, String optionSuffix, String defaultName)
             throws InvalidNetworkException {
@@ -68,9 +73,10 @@ record ParentOptions(Parent parent, ChildType childType, boolean isRoutedByHost)
         return number >= 1 && number <= VLAN_ID_MAX;
     }
 
-    /// Checks that a missing parent interface can be created: only VLAN interfaces can.
+    /// Verifies that a missing parent interface can be created, which for a user-named parent requires a VLAN name
+    /// such as `eth0.10`.
     ///
-    /// @throws InvalidNetworkException in dockerd's words
+    /// @throws InvalidNetworkException with dockerd's message otherwise
     void checkCreatable() throws InvalidNetworkException {
         if (parent instanceof Parent.Present(String device)) {
             String number = device.substring(device.lastIndexOf('.') + 1);

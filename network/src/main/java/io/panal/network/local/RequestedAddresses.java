@@ -2,11 +2,11 @@ package io.panal.network.local;
 
 import java.util.List;
 
-/// The addresses that a container requests in a network.
+/// The static addresses that a container requests in a network.
 ///
-/// @param ipv4 empty for any
-/// @param ipv6 empty for any
-/// @param linkLocal additional link-local addresses
+/// @param ipv4 the IPv4 address; empty for automatic allocation
+/// @param ipv6 the IPv6 address; empty for automatic allocation
+/// @param linkLocal the additional link-local addresses
 public record RequestedAddresses(String ipv4, String ipv6, List<String> linkLocal) {
     public static final RequestedAddresses ANY = new RequestedAddresses("", "", List.of());
 
@@ -14,7 +14,10 @@ public record RequestedAddresses(String ipv4, String ipv6, List<String> linkLoca
         linkLocal = List.copyOf(linkLocal);
     }
 
-    /// @throws InvalidNetworkException if the network does not let containers choose addresses
+    /// Verifies that the network allows the requested static addresses.
+    ///
+    /// @throws InvalidNetworkException if the network has no user-configured subnet that contains a requested
+    ///     address
     public void check(LocalNetwork network) throws InvalidNetworkException {
         check(network, ipv4, false);
         if (network.unusedSubnets().isEmpty()) {

@@ -10,18 +10,22 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Chooses and checks the subnets of a new network.
+/// Allocates and validates the subnets of a new host-local network.
 ///
-/// @param networks subnets of other networks on this host, which may not overlap
-/// @param host addresses and route destinations of this host. Chosen subnets avoid them, but a user's may overlap
-/// @param pools the address pools for chosen subnets
+/// @param networks the subnets of the other networks on this host, which must not be overlapped
+/// @param host the host's addresses and route destinations, which automatic subnets avoid but user-specified
+///     subnets may overlap
+/// @param pools the address pools for automatic subnets
 record Subnets(List<Cidr> networks, List<Cidr> host, AddressPools pools) {
     Subnets {
         networks = List.copyOf(networks);
         host = List.copyOf(host);
     }
 
-    /// @param id the id of the network; without a chosen IPv6 subnet, a private one is derived from it
+    /// Validates the requested subnets, and allocates a subnet for each enabled address family that has none.
+    ///
+    /// @param id the network ID, from which a private IPv6 subnet is derived if neither the request nor a pool
+    ///     provides a subnet
     List<LocalNetwork.Subnet> allocate(NetworkRequest request, String id) throws InvalidNetworkException {
         List<NetworkRequest.Subnet> ipv4 = new ArrayList<>();
         List<NetworkRequest.Subnet> ipv6 = new ArrayList<>();
@@ -82,19 +86,22 @@ record Subnets(List<Cidr> networks, List<Cidr> host, AddressPools pools) {
         return automatic(found);
     }
 
-    /// A unique local subnet (RFC 4193), which no other host is likely to have.
+    /// Derives from the network ID a unique local IPv6 /64 (RFC 4193), which is unlikely to exist on any other
+    /// host.
     private static LocalNetwork.Subnet uniqueLocalSubnet(String id) {
         String text = "fd%s:%s:%s:%s::/64"
                 .formatted(id.substring(0, 2), id.substring(2, 6), id.substring(6, 10), id.substring(10, 14));
         return automatic(Cidr.of(text).network());
     }
 
+    /// Describes an automatically allocated subnet, with the first host address as the gateway.
     private static LocalNetwork.Subnet automatic(Cidr subnet) {
         String gateway = Cidr.formatAddress(subnet.nextAddress(subnet.address()));
         var ipamConfig = new NetworkRequest.Subnet(subnet.toString(), "", gateway, Map.of());
         return new LocalNetwork.Subnet(subnet.toString(), subnet.toString(), gateway, false, ipamConfig);
     }
 
+    /// Validates a user-specified subnet, and fills in the default IP range and gateway.
     private LocalNetwork.Subnet validateSubnet(NetworkRequest.Subnet requestedSubnet) throws InvalidNetworkException {
         Cidr subnet = parseCidr(requestedSubnet.subnet()).map(Cidr::network).orElseThrow();
         if (subnet.address().isLoopbackAddress() || subnet.address().isMulticastAddress()) {

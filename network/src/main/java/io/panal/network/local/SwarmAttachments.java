@@ -30,48 +30,50 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 
-/// Attaches this host's standalone containers to networks of the swarm. The leader assigns their addresses; its
-/// orders contain these leases and bring the network to this node.
+/// Attaches this host's standalone containers to the swarm's overlay networks. The leader allocates the addresses,
+/// and sends these address leases and the network with the node's orders (desired state).
 ///
-/// Each time orders arrive, they are compared with the attached containers: leases without a container are returned,
-/// and containers without a lease request it again.
+/// New orders are reconciled with the attached containers: leases without a container are released, and containers
+/// without a lease request a new lease.
 public final class SwarmAttachments {
     private static final Logger LOG = System.getLogger(SwarmAttachments.class.getName());
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final Optional<Dataplane> dataplane;
     private final LocalNetworks local;
-    /// Whether a comparison waits for the thread; it will see the newest orders, so one is enough.
+    /// Records that a reconciliation is queued. The queued run reads the newest orders, so a second run is not
+    /// needed.
     private final AtomicBoolean isReconcilePending = new AtomicBoolean();
     private final ExecutorService reconcileExecutor = Executors.newSingleThreadExecutor(
             Thread.ofPlatform().name("swarm-attachments").daemon().factory());
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
-    /// Whether the daemon may still be about to join its swarm again.
+    /// Stays true during startup, while the daemon may still rejoin a swarm.
     private boolean isStarting = true;
     private Optional<Leader> leader = Optional.empty();
     private NetworkOrders orders = NetworkOrders.NONE;
     private boolean hasOrders;
     private boolean hasSession;
-    /// Leases that were returned to the leader, but are still in its orders.
+    /// The address leases that this node has released, but that are still in the leader's orders.
     private final Set<Id<Guest>> releasedLeases = new HashSet<>();
-    /// Requests without an answer; each new session repeats them.
+    /// The lease requests that await a response. Each new session with the leader resends these requests.
     private final Map<Id<Guest>, Upward.Hosts> pendingRequests = new LinkedHashMap<>();
     private final Map<Id<Guest>, Downward.Hosted> responses = new HashMap<>();
-    /// Containers that are being attached, once for each concurrent call.
+    /// The containers whose attachment is in progress, with an entry for each concurrent call.
     private final List<String> attaching = new ArrayList<>();
 
-    /// Sends messages to the swarm's leader, whichever node that is.
+    /// Sends messages to the current leader of the swarm.
     public interface Leader {
+        /// Generates the ID for a new attachment of a standalone container.
         Id<Guest> newId();
-        /// Without an open session, the message is lost.
+        /// Sends a message to the leader. Without an open session, the message is dropped.
         void send(Upward message);
     }
 
-    /// A container's addresses in a network of the swarm.
+    /// The addresses that the leader has allocated to a standalone container in an overlay network.
     ///
     /// @param addresses the addresses with prefix lengths, IPv4 first
-    /// @param onLinkSubnets other subnets of the network
+    /// @param onLinkSubnets the other subnets of the network
     public record Lease(
             String networkId, String network, boolean internal, List<String> addresses, List<String> onLinkSubnets) {
         public Lease {
@@ -80,6 +82,7 @@ public final class SwarmAttachments {
         }
     }
 
+    /// Identifies the attachment of a standalone container to a network.
     private record AttachmentKey(String owner, String networkId) {}
 
     private SwarmAttachments(Optional<Dataplane> dataplane, LocalNetworks local) {
@@ -87,16 +90,17 @@ public final class SwarmAttachments {
         this.local = local;
     }
 
+    /// Creates an instance without a swarm. Lease requests wait until [#onStartupComplete] is called.
     public SwarmAttachments(Dataplane dataplane, LocalNetworks local) {
         this(Optional.of(dataplane), local);
     }
 
-    /// For a host without a data plane, whose containers cannot be attached.
+    /// Creates an instance for a host without a data plane, where containers cannot be attached to overlays.
     public static SwarmAttachments withoutDataplane(LocalNetworks local) {
         return new SwarmAttachments(Optional.empty(), local);
     }
 
-    /// This node is in a swarm.
+    /// Sets the channel to the leader and discards earlier orders, after this node has joined or rejoined a swarm.
     public void onSwarmJoined(Leader newLeader) {
         updateAndSignal(() -> {
             leader = Optional.of(newLeader);
@@ -106,12 +110,12 @@ public final class SwarmAttachments {
         });
     }
 
-    /// The daemon has found out whether this node is still in a swarm. Before, requests wait.
+    /// Unblocks lease requests, once the daemon has determined whether this node is still in a swarm.
     public void onStartupComplete() {
         updateAndSignal(() -> isStarting = false);
     }
 
-    /// This node has left its swarm, or the daemon ends.
+    /// Discards the leader and the orders, when this node leaves the swarm or the daemon stops.
     public void onSwarmLeft() {
         updateAndSignal(() -> {
             leader = Optional.empty();
@@ -121,7 +125,8 @@ public final class SwarmAttachments {
         });
     }
 
-    /// A session with the leader has begun. Messages of the previous session may be lost.
+    /// Resends all pending lease requests on a new session with the leader, because messages of the previous
+    /// session may have been lost.
     public void onSessionOpened() {
         updateAndSignal(() -> {
             hasSession = true;
@@ -129,11 +134,12 @@ public final class SwarmAttachments {
         });
     }
 
-    /// The session with the leader has ended.
+    /// Records that the session with the leader has ended, so that messages no longer count as delivered.
     public void onSessionClosed() {
         updateAndSignal(() -> hasSession = false);
     }
-    /// The leader has answered a request.
+    /// Passes the leader's response to the thread that requested the lease. Ignores responses to requests that are
+    /// no longer pending.
     public void onResponse(Downward.Hosted response) {
         updateAndSignal(() -> {
             if (pendingRequests.remove(response.guest()) != null) {
@@ -142,7 +148,7 @@ public final class SwarmAttachments {
         });
     }
 
-    /// New orders have arrived.
+    /// Stores the desired network state from the leader, and schedules a reconciliation of leases and containers.
     public void onOrders(NetworkOrders next) {
         updateAndSignal(() -> {
             orders = next;
@@ -164,21 +170,21 @@ public final class SwarmAttachments {
         }
     }
 
-    /// The overlays on this node.
+    /// Returns the overlays that the leader has assigned to this node.
     public List<NetworkOrders.Overlay> networks() {
         try (var _ = HeldLock.lock(lock)) {
             return orders.overlays();
         }
     }
 
-    /// The networks of the swarm, as users see them.
+    /// Returns the swarm's networks from the leader's orders, in the form that users see.
     public List<Network> swarmNetworks() {
         try (var _ = HeldLock.lock(lock)) {
             return orders.known();
         }
     }
 
-    /// Finds an overlay on this node by name or id.
+    /// Finds an overlay on this node by exact name or ID.
     public Optional<NetworkOrders.Overlay> network(String text) {
         return networks().stream()
                 .filter(overlay ->
@@ -186,14 +192,14 @@ public final class SwarmAttachments {
                 .findFirst();
     }
 
-    /// Gets addresses for a container from the leader, and waits until the network is on this node. Call
-    /// [#onAttachFinished] afterwards.
+    /// Obtains a container's overlay addresses from the leader, and waits up to 20 seconds until the network
+    /// exists on this node. The caller must call [#onAttachFinished] afterwards.
     ///
-    /// @param owner id of the container's network, see [TaskNetwork#standaloneId]
-    /// @param network name or id
-    /// @param names the names of the container in the network, its own first
-    /// @param hasIpv6 false if IPv6 is switched off on the interface
-    /// @throws InvalidNetworkException with the reason for the user
+    /// @param owner the ID of the container's sandbox; see [TaskNetwork#standaloneId]
+    /// @param network the network's name or ID
+    /// @param names the container's DNS names in the network, the container name first
+    /// @param hasIpv6 whether IPv6 is enabled on the interface
+    /// @throws InvalidNetworkException on rejection or timeout, with a message for the user
     public Lease lease(String owner, String network, RequestedAddresses requested, List<String> names, boolean hasIpv6)
             throws IOException {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
@@ -253,7 +259,9 @@ public final class SwarmAttachments {
         }
     }
 
-    /// @return false if the condition is still false at the deadline
+    /// Waits for state changes until a condition holds. The caller must hold the lock.
+    ///
+    /// @return false if the condition is still false at the `System.nanoTime()` deadline
     private boolean await(BooleanSupplier condition, long deadline) throws InterruptedException {
         while (!condition.getAsBoolean()) {
             if (changed.awaitNanos(deadline - System.nanoTime()) <= 0) {
@@ -319,7 +327,7 @@ public final class SwarmAttachments {
                         otherSubnets(addresses.getFirst(), overlay)));
     }
 
-    /// The network's IPv4 subnets that do not contain the address.
+    /// Returns the overlay's IPv4 subnets other than the subnet of the given address.
     private static List<String> otherSubnets(String addressCidr, NetworkOrders.Overlay overlay) {
         Cidr ofAddress = Cidr.of(addressCidr).network();
         return overlay.subnets().stream()
@@ -330,13 +338,13 @@ public final class SwarmAttachments {
                 .toList();
     }
 
-    /// The attachment for which [#lease] was called is complete, or has failed. From now on the data plane
-    /// knows.
+    /// Marks the attachment begun with [#lease] as finished, successfully or not. From then on, the lease is kept
+    /// only if the data plane has the attachment.
     public void onAttachFinished(String owner) {
         updateAndSignal(() -> attaching.remove(owner));
     }
 
-    /// Returns a container's leases in all other networks of the swarm.
+    /// Releases a container's address leases in all overlay networks except `keptNetworks`.
     public void release(String owner, Set<String> keptNetworks) {
         updateAndSignal(() -> releaseLeases(orders.guests().stream()
                 .filter(guest -> guest.container().equals(owner)
@@ -354,7 +362,8 @@ public final class SwarmAttachments {
         }
     }
 
-    /// Returns leases without an attached container, and requests leases for attached containers without one.
+    /// Releases leases that have no attached container, and requests leases for attached containers that lack a
+    /// lease.
     private void reconcileLeases() {
         if (dataplane.isEmpty()) {
             return;
@@ -401,8 +410,8 @@ public final class SwarmAttachments {
         }
     }
 
-    /// Requests a new lease for an attached container, whose old one ended while this node was away for long. It
-    /// keeps its address if that is still free.
+    /// Requests a new lease for an attached container whose lease ended during a long disconnection of this node.
+    /// The container keeps the address if still free, and is detached if the leader rejects the request.
     private void renew(AttachmentKey key, TaskNetwork.Attachment attachment, Dataplane plane) {
         String address = Cidr.formatAddress(Cidr.of(attachment.addressCidr()).address());
         try {

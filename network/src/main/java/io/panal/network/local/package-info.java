@@ -1,8 +1,8 @@
-/// The networks of this host alone: their configuration, subnets and addresses. Start at [LocalNetworks#create].
+/// Manages the configuration, subnets and addresses of host-local networks. Start at [LocalNetworks#create].
 ///
-/// This package decides and stores; the data plane makes the kernel match.
+/// This package decides and stores; the data plane applies the result to the kernel.
 ///
-/// **Invariant:** an address is in use exactly as long as its container or task is attached.
+/// **Invariant:** an address is in use exactly as long as the owning container or task is attached.
 @NullMarked
 package io.panal.network.local;
 

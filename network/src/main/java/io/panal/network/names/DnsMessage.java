@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/// A DNS query with one question, and the responses that the cluster's resolver gives (RFC 1035, RFC 6891).
+/// Parses a DNS query with a single question, and builds the embedded resolver's responses (RFC 1035, RFC 6891).
 public final class DnsMessage {
     static final int TYPE_A = 1;
     static final int TYPE_PTR = 12;
@@ -28,6 +28,7 @@ public final class DnsMessage {
     private static final int RCODE_NOTIMP = 4;
     private static final int RCODE_REFUSED = 5;
     private static final int RCODE_MASK = 15;
+    /// The compression pointer to the question's name, at offset 12 of the message.
     private static final int QUESTION_NAME_POINTER = 0xc00c;
     private static final int LABEL_BYTES_MAX = 63;
 
@@ -35,6 +36,7 @@ public final class DnsMessage {
     private final String name;
     private final int type;
     private final int questionEnd;
+    /// The largest UDP response that the client accepts.
     private final int limitBytes;
 
     private DnsMessage(byte[] bytes, String name, int type, int questionEnd, int limitBytes) {
@@ -45,9 +47,9 @@ public final class DnsMessage {
         this.limitBytes = limitBytes;
     }
 
-    /// Reads a query.
+    /// Parses a DNS query, without consuming the buffer.
     ///
-    /// @return empty if the message is no query, or does not contain exactly one question
+    /// @return empty if the message is malformed, is a response, or does not contain exactly 1 question
     public static Optional<DnsMessage> parseQuery(ByteBuffer message) {
         byte[] bytes = new byte[message.remaining()];
         message.duplicate().get(bytes);
@@ -74,6 +76,7 @@ public final class DnsMessage {
         return Optional.of(new DnsMessage(bytes, name.toString().toLowerCase(Locale.ROOT), type, end, udpPayloadLimit(in, end)));
     }
 
+    /// Returns the UDP payload size from the query's EDNS record, and at least 512 bytes.
     private static int udpPayloadLimit(ByteBuffer in, int end) {
         boolean hasOptions = in.getShort(10) == 1
                 && in.limit() >= end + 5
@@ -82,11 +85,12 @@ public final class DnsMessage {
         return hasOptions ? Math.max(UDP_BYTES_WITHOUT_EDNS, Short.toUnsignedInt(in.getShort(end + 3))) : UDP_BYTES_WITHOUT_EDNS;
     }
 
-    /// The name in lower case, without a final dot.
+    /// Returns the queried name in lower case, without a trailing dot.
     String name() {
         return name;
     }
 
+    /// Returns whether the query type is `A` for an IPv4 address, or `AAAA` for an IPv6 address.
     boolean matchesAddressType(InetAddress address) {
         return type == (address.getAddress().length == 4 ? TYPE_A : TYPE_AAAA);
     }
@@ -95,17 +99,19 @@ public final class DnsMessage {
         return type;
     }
 
-    /// Whether it is a standard query, not a notification, update or other operation.
+    /// Returns whether the opcode is a standard query, as opposed to a notification, update or other operation.
     boolean isStandardQuery() {
         return (ByteBuffer.wrap(bytes).getShort(2) & OPCODE_MASK) == 0;
     }
 
-    /// The message as it arrived, for forwarding.
+    /// Returns the original bytes of the query, for forwarding to an upstream server.
     ByteBuffer asReceived() {
         return ByteBuffer.wrap(bytes);
     }
 
-    /// Checks that a server's response belongs to this query.
+    /// Returns an upstream server's response after verifying the transaction ID.
+    ///
+    /// @throws IOException if the response is too short or belongs to another query
     ByteBuffer validateResponse(ByteBuffer response) throws IOException {
         boolean mine = response.remaining() >= HEADER_BYTES
                 && response.getShort(response.position())
@@ -116,20 +122,20 @@ public final class DnsMessage {
         return response;
     }
 
-    /// Whether the server says that the name does not exist, or has no answer.
+    /// Returns whether a response has a nonzero response code, such as NXDOMAIN or SERVFAIL.
     static boolean isError(ByteBuffer response) {
         return (response.getShort(response.position() + 2) & RCODE_MASK) != 0;
     }
 
-    /// Whether the server has failed or refused, so that another one may answer.
+    /// Returns whether a response is SERVFAIL or REFUSED, so that another server should be tried.
     static boolean isRefusal(ByteBuffer response) {
         int code = response.getShort(response.position() + 2) & RCODE_MASK;
         return code == RCODE_SERVFAIL || code == RCODE_REFUSED;
     }
 
-    /// A response with the addresses of the requested family, possibly none.
+    /// Builds an authoritative response with the addresses that match the query type, possibly none.
     ///
-    /// @param datagram whether the response must fit into a datagram; it is truncated and marked if it does not
+    /// @param datagram whether the response is sent by UDP; an oversized response is then truncated and flagged
     public ByteBuffer response(List<InetAddress> addresses, boolean datagram) {
         int length = type == TYPE_AAAA ? 16 : 4;
         List<InetAddress> fitting = addresses.stream().filter(this::matchesAddressType).toList();
@@ -143,7 +149,7 @@ public final class DnsMessage {
         return out.flip();
     }
 
-    /// A response with the name of an address.
+    /// Builds the PTR response to a reverse query, with the given name.
     ByteBuffer response(String target) {
         ByteBuffer encoded = ByteBuffer.allocate(target.length() + 2);
         for (String label : target.split("\\.", -1)) {
@@ -158,18 +164,22 @@ public final class DnsMessage {
         return out.flip();
     }
 
+    /// Builds an NXDOMAIN response to this query.
     ByteBuffer noSuchName() {
         return beginResponse(RCODE_NXDOMAIN, 0, 0).flip();
     }
 
+    /// Builds a SERVFAIL response to this query.
     ByteBuffer failure() {
         return beginResponse(RCODE_SERVFAIL, 0, 0).flip();
     }
 
+    /// Builds a NOTIMP response, for an unsupported opcode.
     ByteBuffer notImplemented() {
         return beginResponse(RCODE_NOTIMP, 0, 0).flip();
     }
 
+    /// Allocates a response with room for the answer records, and writes the header and the question.
     private ByteBuffer beginResponse(int flags, int recordCount, int recordBytes) {
         ByteBuffer out = ByteBuffer.allocate(questionEnd + recordBytes);
         out.put(bytes, 0, questionEnd);
@@ -178,7 +188,7 @@ public final class DnsMessage {
         return out.putShort(6, (short) recordCount).putInt(8, 0);
     }
 
-    /// The time to live is 0, because the addresses may change at any time.
+    /// Appends a resource record for the queried name. The TTL is 0, because addresses may change at any time.
     private static void putRecord(ByteBuffer out, int type, byte[] data) {
         out.putShort((short) QUESTION_NAME_POINTER).putShort((short) type).putShort((short) 1);
         out.putInt(0).putShort((short) data.length).put(data);

@@ -3,14 +3,17 @@ package io.panal.network.names;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The difference between two versions of a long list. Unchanged elements must be the same objects in the same order.
+/// The difference between two versions of a long list. Unchanged elements must be identical objects in the same
+/// order.
 ///
-/// @param removed elements of the old list; after many changes, also some that are in both lists
-/// @param added elements of the new list, likewise
+/// @param removed the elements removed from the old list; after many changes, may include unchanged elements
+/// @param added the elements added to the new list; may likewise include unchanged elements
 public record ListChange<T>(List<T> removed, List<T> added) {
-    /// How many added elements in a row are recognized as such.
+    /// Limits the search for the next unchanged element, and so the length of a run of insertions that is
+    /// recognized.
     private static final int LOOKAHEAD = 16;
 
+    /// Computes the difference between two lists in linear time, comparing elements by identity.
     @SuppressWarnings("ReferenceEquality") // unchanged elements are the same objects
     public static <T> ListChange<T> between(List<T> before, List<T> after) {
         List<T> removed = new ArrayList<>();
@@ -36,7 +39,7 @@ public record ListChange<T>(List<T> removed, List<T> added) {
         return new ListChange<>(removed, added);
     }
 
-    /// The index of an element a little after `from`; `from` if it is not there.
+    /// Returns the index of an identical element shortly after `from`, or `from` if there is none.
     @SuppressWarnings("ReferenceEquality") // unchanged elements are the same objects
     private static <T> int indexWithinLookahead(T element, List<T> next, int from) {
         int end = Math.min(next.size(), from + LOOKAHEAD);

@@ -26,24 +26,28 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The names in the cluster's networks and in this host's own ones. It does not change; [#next] creates the next
+/// An immutable table of the DNS names in this node's overlay and host-local networks. [#next] creates the next
 /// version.
 public final class NameTable {
     private static final String IPV4_REVERSE_SUFFIX = ".in-addr.arpa";
     private static final String IPV6_REVERSE_SUFFIX = ".ip6.arpa";
 
-    /// Neither the full name of a stack's service nor a name outside the swarm looks like this.
+    /// Matches a short service name such as `db` or `tasks.db`. Neither a full name such as `shop_db` nor an
+    /// external domain name matches.
     private static final Pattern SHORT_NAME = Pattern.compile("((all-)?tasks\\.)?[^._]+");
 
     public static final NameTable EMPTY = new NameTable();
 
     private final Map<String, LazyZone> zones = new HashMap<>();
+    /// The IDs of the networks whose names are completely known.
     private final Set<String> networks = new HashSet<>();
     private final Map<String, List<OverlayNetwork.Subnet>> subnets = new HashMap<>();
 
-    /// @param services names of an overlay's services
-    /// @param addresses the addresses by name, of endpoints on this node
-    /// @param names the names, by address, of endpoints on this node
+    /// The DNS names of a single network.
+    ///
+    /// @param services the names of the overlay's services
+    /// @param addresses the addresses of local endpoints, by name
+    /// @param names the names of local endpoints, by address
     private record Zone(
             String name,
             ServiceNames services,
@@ -66,7 +70,7 @@ public final class NameTable {
             return found;
         }
 
-        /// The name without that of this network at its end.
+        /// Removes a trailing `.NETWORK` from a queried name, if present.
         String stripNetworkSuffix(String full) {
             String suffix = "." + name.toLowerCase(Locale.ROOT);
             return full.endsWith(suffix) ? full.substring(0, full.length() - suffix.length()) : full;
@@ -78,13 +82,14 @@ public final class NameTable {
         }
     }
 
-    /// A zone that is created when somebody asks for a name, because networks change more often than names are
-    /// asked for.
+    /// Builds a network's zone at the first query, because networks change more often than names are queried.
     private static final class LazyZone {
         private final ServiceNames previousNames;
         private final Function<ServiceNames, Zone> factory;
         private @Nullable Zone zone;
-        /// @param previousNames names of the zone's previous version
+        /// Creates a zone that the factory builds on demand.
+        ///
+        /// @param previousNames the service names of the zone's previous version, for incremental updates
         LazyZone(ServiceNames previousNames, Function<ServiceNames, Zone> factory) {
             this.previousNames = previousNames;
             this.factory = factory;
@@ -107,10 +112,10 @@ public final class NameTable {
 
     private NameTable() {}
 
-    /// Creates the next version.
+    /// Returns a new table for the given networks and tasks, reusing the names of unchanged services.
     ///
-    /// @param overlays their services have names, except in the ingress network
-    /// @param local the tasks of this node
+    /// @param overlays the overlays, whose services get names except in the ingress network
+    /// @param local the tasks on this node
     public NameTable next(
             List<OverlayNetwork> overlays, List<? extends HostNetwork> hostNetworks, List<TaskPlan> local) {
         NameTable next = new NameTable();
@@ -131,7 +136,8 @@ public final class NameTable {
         return next;
     }
 
-    /// Adds an earlier daemon's names. They may be incomplete, so their networks do not count for [#hasAll].
+    /// Returns a copy that falls back to a previous daemon's names. These names may be incomplete, so such
+    /// networks do not count for [#hasAll].
     public NameTable withSavedNames(SavedDnsNames earlier) {
         NameTable next = new NameTable();
         for (SavedDnsNames.Zone old : earlier.zones()) {
@@ -145,7 +151,8 @@ public final class NameTable {
         return next;
     }
 
-    /// Whether the table contains all these networks. Otherwise a missing name may belong to one of them.
+    /// Returns whether the table has the names of all given networks. Otherwise an unresolved name may still exist
+    /// in a missing network.
     public boolean hasAll(List<String> networkIds) {
         return networks.containsAll(networkIds);
     }
@@ -185,13 +192,13 @@ public final class NameTable {
         return zone;
     }
 
-    /// The addresses of a name for a task on these networks, in random order.
+    /// Resolves a name for a task on the given networks, and returns the addresses in random order.
     ///
-    /// @param name the name in lower case; `name.network` chooses one network
-    /// @param stack the task's stack, as in [TaskNetwork.Names]
-    /// @return empty if none of the networks has the name
+    /// @param name the name in lower case; `name.network` selects a single network
+    /// @param stack the querying task's stack, as in [TaskNetwork.Names]
+    /// @return empty if no network has the name
     public Optional<List<InetAddress>> addresses(String name, List<String> networkIds, Optional<String> stack) {
-        // Even within a deployer's stack, no alias takes a share of another service's full name.
+        // A service's full name takes precedence over aliases, even within a deployer's own stack.
         Optional<List<InetAddress>> ofFullName = name.contains("_")
                 ? resolveInFirstZone(name, networkIds, (zone, bare) -> zone.find(bare, _ -> false))
                 : Optional.empty();
@@ -200,12 +207,14 @@ public final class NameTable {
                 .or(() -> resolveInForeignNetwork(name, networkIds));
     }
 
+    /// Returns a filter for the stack-scoped names that a task of the given stack can resolve. An unknown stack
+    /// can resolve all names.
     private static Predicate<NameScope> visibleToStack(Optional<String> stack) {
         return scope -> stack.map(scope.stack()::equals).orElse(true);
     }
 
-    /// A visitor of a deployer's network gets its short names only where it can mean no other network: it has
-    /// none, or it names this one.
+    /// Resolves a short name for a task that has joined a network owned by another, non-admin stack. The network
+    /// must be unambiguous: the task's only network with names, or named in the query.
     private Optional<List<InetAddress>> resolveInForeignNetwork(String name, List<String> networkIds) {
         long withNames = countWithNames(networkIds);
         return resolveInFirstZone(name, networkIds, (zone, bare) -> {
@@ -215,7 +224,9 @@ public final class NameTable {
         });
     }
 
-    /// @param lookup gets the name, and then the name without that of the zone's network
+    /// Returns the shuffled addresses from the first network in which the lookup succeeds.
+    ///
+    /// @param lookup the search within a zone, called with the full name and then without the network suffix
     private Optional<List<InetAddress>> resolveInFirstZone(
             String name, List<String> networkIds, BiFunction<Zone, String, Set<InetAddress>> lookup) {
         for (String networkId : networkIds) {
@@ -236,8 +247,8 @@ public final class NameTable {
         return Optional.empty();
     }
 
-    /// Whether a name belongs to these networks even without an address, so that no other server is asked for it.
-    /// An alias with a dot does not: it may be a public name too.
+    /// Returns whether a name belongs to the given networks even without an address, and so must not be forwarded
+    /// upstream. An alias with a dot is not reserved, because such an alias may also be a public name.
     public boolean isReserved(String name, List<String> networkIds, Optional<String> stack) {
         Optional<InetAddress> address = parseReverseName(name);
         if (address.isPresent()) {
@@ -256,7 +267,8 @@ public final class NameTable {
                                         .isPresent()));
     }
 
-    /// See [ServiceNames#isTaskName].
+    /// Returns whether a name denotes a slot, a task or all tasks of a service in the given networks. See
+    /// [ServiceNames#isTaskName].
     boolean isTaskName(String name, List<String> networkIds, Optional<String> stack) {
         return zones(networkIds)
                 .anyMatch(zone -> Stream.of(name, zone.stripNetworkSuffix(name))
@@ -267,14 +279,15 @@ public final class NameTable {
         return networkIds.stream().flatMap(id -> zone(id).stream());
     }
 
-    /// Of the known networks, only the ingress network has no zone.
+    /// Counts the given networks that have or may have DNS names. Among the known networks, only the ingress
+    /// network has none.
     private long countWithNames(List<String> networkIds) {
         return networkIds.stream()
                 .filter(id -> zones.containsKey(id) || !networks.contains(id))
                 .count();
     }
 
-    /// Whether a network is known, and no ready task in it has this name of a service.
+    /// Returns whether a network is known and has no ready task behind the given service name.
     ///
     /// @param name the name in lower case
     boolean lacksReadyTask(String name, String networkId, Optional<String> stack) {
@@ -283,7 +296,9 @@ public final class NameTable {
                 .isPresent();
     }
 
-    /// The name of an address, which is given as `4.3.2.1.in-addr.arpa`, or with 32 digits in `ip6.arpa`.
+    /// Resolves a reverse (PTR) query to `name.network`.
+    ///
+    /// @param reverse a name such as `4.3.2.1.in-addr.arpa`, or 32 digits under `ip6.arpa`
     public Optional<String> nameOf(String reverse, List<String> networkIds) {
         return parseReverseName(reverse)
                 .flatMap(address -> zones(networkIds)
@@ -303,6 +318,7 @@ public final class NameTable {
         return Optional.empty();
     }
 
+    /// Returns the DNS labels that precede the suffix, in reverse order.
     private static List<String> reverseLabels(String reverse, String suffix) {
         return List.of(reverse.substring(0, reverse.length() - suffix.length()).split("\\.", -1))
                 .reversed();

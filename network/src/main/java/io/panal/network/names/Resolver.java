@@ -29,29 +29,32 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// The DNS server of all tasks, at 127.0.0.11 in each of their namespaces.
+/// The embedded DNS server, which listens at 127.0.0.11 in every task's namespace. Resolves the cluster's names
+/// and forwards other queries. Start at [#serve].
 ///
-/// Each task has its own sockets, which tell the resolver which task asks. One thread serves all of them. The
-/// resolver answers for names of the cluster, and forwards other queries. Start at [#serve].
+/// Each task has separate sockets, which identify the querying task. A single thread serves all sockets.
 public final class Resolver implements Closeable {
     static final System.Logger LOG = System.getLogger(Resolver.class.getName());
     public static final InetAddress ADDRESS = InetAddress.ofLiteral("127.0.0.11");
 
     private static final int MESSAGE_BYTES_MAX = 65_535;
-    /// The most that a connection or a forwarded query holds, beside the query itself.
+    /// The maximum memory that a TCP connection or a forwarded TCP query holds, apart from the query.
     private static final int TCP_CLIENT_BYTES = MESSAGE_BYTES_MAX + (8 << 10);
 
+    /// The maximum memory that a forwarded UDP query holds, apart from the query.
     private static final int DATAGRAM_CLIENT_BYTES = UpstreamServers.UDP_RESPONSE_BYTES_MAX + (8 << 10);
-    /// Limits for one task, so that it cannot use up the process's threads and open files, which all tasks
-    /// share.
+    /// Limits a task's concurrent forwarded queries, so that no task can exhaust the threads and file descriptors
+    /// that all tasks share.
     private static final int FORWARDED_QUERIES_PER_TASK_MAX = 1024;
     private static final int TCP_CONNECTIONS_PER_TASK_MAX = 64;
+    /// Limits the consecutive queries read from a task's UDP socket, so that other tasks are served in between.
     private static final int DATAGRAMS_PER_SELECT_MAX = 64;
     private static final int STREAM_TIMEOUT_MILLIS = 10_000;
-    /// How long a query waits for a new daemon's orders. Clients wait five seconds, and then ask again.
+    /// The time for which a query waits until a restarted daemon has received the cluster's names. DNS clients
+    /// retry after five seconds.
     private static final Duration NAMES_TIMEOUT = Duration.ofMillis(4500);
-    /// How long a new daemon without orders doubts other servers that do not know a name. The limit keeps their
-    /// answers usable while no manager is reachable.
+    /// The time after startup in which a negative upstream response is held back until the cluster's names have
+    /// arrived. The limit keeps upstream responses usable while no manager is reachable.
     private static final Duration STARTUP_GRACE_PERIOD = Duration.ofMinutes(1);
 
     private final Selector selector;
@@ -59,7 +62,7 @@ public final class Resolver implements Closeable {
     private final UpstreamWatch watch;
     private final Map<String, Sockets> socketsByTaskId = new ConcurrentHashMap<>();
     private final ConcurrentLinkedQueue<Client> pendingRegistrations = new ConcurrentLinkedQueue<>();
-    /// For the connections and forwarded queries of all tasks.
+    /// The memory budget for the TCP connections and forwarded queries of all tasks.
     private final Budget memory = Budget.ofMemory("DNS clients", 4, 1);
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition namesChanged = lock.newCondition();
@@ -72,15 +75,14 @@ public final class Resolver implements Closeable {
         watch = new UpstreamWatch(upstream);
     }
 
-    /// A task that sends queries.
+    /// The sockets and DNS settings of a task that the resolver serves.
     ///
-    /// @param networkIds the networks' ids, in the order in which names are searched
-    /// @param servers the task's own servers for other names; empty for the host's
-    /// @param links names that only this task knows
-    /// @param ownNames names that may lead this task to itself, with its addresses
-    /// @param outside whether the task has access to the outside. Without it, the host's servers are not
-    ///     asked
-    /// @param stack see [TaskNetwork.Names]
+    /// @param networkIds the task's networks, in search order
+    /// @param servers the task's own upstream servers; empty for the host's servers
+    /// @param links the aliases that only this task can resolve
+    /// @param ownNames the names that may resolve to this task, with the task's addresses
+    /// @param outside whether the task has external access, without which the host's servers are not queried
+    /// @param stack the task's stack; see [TaskNetwork.Names]
     public record Client(
             Sockets sockets,
             List<String> networkIds,
@@ -90,7 +92,8 @@ public final class Resolver implements Closeable {
             boolean outside,
             Optional<String> stack,
             SearchDomains search) {
-        /// The response for a name that has no address, if no other server may have one for it.
+        /// Returns NXDOMAIN or an empty response for an unresolved name that belongs to the cluster. Returns
+        /// empty if an upstream server may resolve the name.
         private Optional<ByteBuffer> negativeResponse(DnsMessage query, NameTable table) {
             if (!table.hasAll(networkIds)) {
                 return Optional.empty();
@@ -105,7 +108,8 @@ public final class Resolver implements Closeable {
             if (bare.isEmpty()) {
                 return Optional.empty();
             }
-            // A client appends a domain only after it has got no address. Otherwise it means a host outside.
+            // A client appends a search domain only after a failed lookup. Otherwise the name denotes an external
+            // host.
             List<InetAddress> found =
                     table.addresses(bare.get(), networkIds, stack).orElse(List.of());
             if (found.isEmpty()) {
@@ -116,7 +120,8 @@ public final class Resolver implements Closeable {
                     : Optional.empty();
         }
 
-        /// The task's own addresses, if the name leads to them now.
+        /// Returns the task's own addresses if the name is the task's service name, and currently resolves to
+        /// the task.
         private Optional<List<InetAddress>> resolveToSelf(String name, NameTable table) {
             return ownNames.entrySet().stream()
                     .filter(entry -> entry.getKey().name().equalsIgnoreCase(name))
@@ -126,19 +131,21 @@ public final class Resolver implements Closeable {
                     .findFirst();
         }
 
-        /// Forwarding a query to the host's servers would also be access to the outside.
+        /// Returns the task's own name servers, or else the host's servers. A task without external access
+        /// never gets the host's servers, because forwarding would be external access too.
         private List<UpstreamServers.Server> upstreamServers(UpstreamServers upstream) {
             return servers.isEmpty() && outside ? upstream.servers() : servers;
         }
     }
 
-    /// A task's sockets, on free ports. A rule in the task's namespace redirects port 53 to them.
+    /// The DNS sockets of a task, bound to ephemeral ports. A NAT rule in the task's namespace redirects port 53
+    /// to these ports.
     ///
-    /// @param streams permits for TCP connections
-    /// @param queries permits for forwarded queries
+    /// @param streams the permits for TCP connections
+    /// @param queries the permits for forwarded queries
     public record Sockets(DatagramChannel udp, ServerSocketChannel tcp, Semaphore streams, Semaphore queries)
             implements Closeable {
-        /// Opens them in the calling thread's namespace.
+        /// Opens the UDP and TCP sockets on 127.0.0.11 in the calling thread's network namespace.
         public static Sockets openHere() throws IOException {
             InetSocketAddress any = new InetSocketAddress(ADDRESS, 0);
             DatagramChannel udp = DatagramChannel.open(StandardProtocolFamily.INET);
@@ -155,10 +162,12 @@ public final class Resolver implements Closeable {
             }
         }
 
+        /// Returns the ephemeral port to which the task's UDP queries are redirected.
         public int udpPort() {
             return udp.socket().getLocalPort();
         }
 
+        /// Returns the ephemeral port to which the task's TCP queries are redirected.
         public int tcpPort() {
             return tcp.socket().getLocalPort();
         }
@@ -171,22 +180,25 @@ public final class Resolver implements Closeable {
         }
     }
 
+    /// Creates a resolver with no tasks, and starts the resolver thread.
     public static Resolver start(UpstreamServers upstream) throws IOException {
         Resolver resolver = new Resolver(Selector.open(), upstream);
         LastingThreads.platform("resolver").start(resolver::run);
         return resolver;
     }
 
-    /// The search domains of a task that has asked for these.
+    /// Returns the DNS search domains for a task: the requested domains, or the host's domains if none are
+    /// requested.
     public SearchDomains searchDomains(List<String> requested) {
         return new SearchDomains(requested.isEmpty() ? upstream.values("search") : requested);
     }
 
+    /// Returns the health monitor for the host's upstream DNS servers.
     public UpstreamWatch watch() {
         return watch;
     }
 
-    /// Sets the cluster's names.
+    /// Replaces the table of cluster names, and wakes the queries that are waiting for the names.
     public void setNames(NameTable table) {
         lock.lock();
         try {
@@ -197,14 +209,14 @@ public final class Resolver implements Closeable {
         }
     }
 
-    /// Serves a task. Call it again when the task's networks have changed.
+    /// Starts responding to a task's DNS queries. Must be called again when the task's networks change.
     public void serve(String taskId, Client client) {
         socketsByTaskId.put(taskId, client.sockets());
         pendingRegistrations.add(client);
         selector.wakeup();
     }
 
-    /// Stops serving a task, and closes its sockets. Safe to repeat.
+    /// Stops responding to a task's DNS queries, and closes the task's sockets. Idempotent.
     public void stop(String taskId) throws IOException {
         Sockets sockets = socketsByTaskId.remove(taskId);
         if (sockets != null) {
@@ -286,7 +298,8 @@ public final class Resolver implements Closeable {
             client.sockets().udp().send(known.get(), from);
             return;
         }
-        // Too many queries wait for a new daemon's orders. The client repeats this one if it gets no failure.
+        // Too many queries are waiting for the first orders. Drop this query: without an error response, the
+        // client retries.
         if (client.sockets().queries().availablePermits() == 0 && !names.hasAll(client.networkIds())) {
             return;
         }
@@ -328,7 +341,7 @@ public final class Resolver implements Closeable {
         }
     }
 
-    /// Answers a query from the cluster's names; empty if they do not contain the name.
+    /// Builds the response to a query from the cluster's names. Returns empty if the query must be forwarded.
     private Optional<ByteBuffer> respondFromNames(Client client, DnsMessage query, boolean datagram) {
         if (!query.isStandardQuery()) {
             return Optional.of(query.notImplemented());
@@ -355,7 +368,8 @@ public final class Resolver implements Closeable {
                 .or(() -> client.negativeResponse(query, table));
     }
 
-    /// Answers from the cluster's names, and first waits until those of the client's networks are known.
+    /// Waits until the names of the task's networks are available, and then responds from these names. Returns
+    /// SERVFAIL on timeout, and empty for a name outside the cluster.
     private Optional<ByteBuffer> awaitNames(Client client, DnsMessage query, boolean datagram) {
         long nanos = NAMES_TIMEOUT.toNanos();
         lock.lock();
@@ -373,8 +387,8 @@ public final class Resolver implements Closeable {
                 : Optional.of(query.failure());
     }
 
-    /// Answers a query for a name that was not among the cluster's names. They may have changed since, so they are
-    /// searched again.
+    /// Resolves a name that the first lookup did not find, using the upstream servers. Also repeats the lookup,
+    /// because the cluster's names may have changed meanwhile.
     private ByteBuffer resolveSlowPath(Client client, DnsMessage query, boolean datagram) {
         boolean isComplete = names.hasAll(client.networkIds());
         if (isComplete
@@ -388,6 +402,8 @@ public final class Resolver implements Closeable {
         return isDoubted ? awaitNames(client, query, datagram).orElse(outside) : outside;
     }
 
+    /// Resolves a query that may block, within the task's concurrency limit and the memory budget. Returns
+    /// SERVFAIL if the limit is reached.
     private ByteBuffer forward(Client client, DnsMessage query, boolean datagram) {
         Semaphore permits = client.sockets().queries();
         if (!permits.tryAcquire()) {
@@ -400,7 +416,7 @@ public final class Resolver implements Closeable {
             return resolveSlowPath(client, query, datagram);
         } finally {
             permits.release();
-            // A displaced query is still answered, with a failure.
+            // Clear the interrupt: a query evicted from the memory budget still gets a SERVFAIL response.
             boolean _ = Thread.interrupted();
         }
     }

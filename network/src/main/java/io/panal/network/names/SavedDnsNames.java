@@ -10,26 +10,28 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-/// The names of services that a stopping daemon leaves to the next one, which answers with them until it has
-/// orders. The kernel keeps the virtual addresses in the same way.
+/// The service DNS records that a stopping daemon saves, and that the next daemon serves until the leader's first
+/// orders arrive. The corresponding virtual IPs likewise survive in the kernel.
 public record SavedDnsNames(List<Zone> zones) {
     public static final SavedDnsNames NONE = new SavedDnsNames(List.of());
 
-    /// Longer than a restart takes. An older name may lead to an address that another service has by now.
+    /// The maximum age of saved DNS records, which exceeds the duration of a restart. An older record may point to
+    /// an address that now belongs to another service.
     private static final Duration VALIDITY = Duration.ofMinutes(2);
 
     public SavedDnsNames {
         zones = List.copyOf(zones);
     }
 
-    /// The services of one overlay.
+    /// The saved services of a single overlay network.
     public record Zone(String networkId, String name, List<OverlayNetwork.Service> services) {
         public Zone {
             services = List.copyOf(services);
         }
     }
 
-    /// Writes the file. Without it the next daemon makes queries wait, so a failure is only logged.
+    /// Saves the overlays' services for the next daemon. A failure is only logged, because without the file,
+    /// queries merely wait.
     public static void save(List<OverlayNetwork> overlays, Path file) {
         List<Zone> zones = overlays.stream()
                 .filter(overlay -> !overlay.ingress())
@@ -42,7 +44,8 @@ public record SavedDnsNames(List<Zone> zones) {
         }
     }
 
-    /// Reads the file and removes it, so that only the next daemon uses it.
+    /// Reads and deletes the saved DNS records, so that only the next daemon uses the records. Returns [#NONE] if
+    /// the file is missing, expired or corrupt.
     public static SavedDnsNames loadAndDelete(Path file) throws IOException {
         if (!Files.exists(file)) {
             return NONE;

@@ -8,10 +8,12 @@ import java.util.Locale;
 import java.util.SequencedMap;
 import java.util.stream.Stream;
 
-/// The domains that one task appends to a name that it has not found. Thread-safe.
+/// The DNS search domains that a task appends to unresolved names, with a cache of recently denied names.
+/// Thread-safe.
 public final class SearchDomains {
+    /// The time after an NXDOMAIN response in which the client is assumed to be trying the search domains.
     private static final Duration SEARCH_PERIOD = Duration.ofSeconds(2);
-    /// Of domains and of remembered names, because a deployer chooses both.
+    /// Limits both the search domains and the cache of denied names, because a non-admin user controls both.
     private static final int ENTRIES_MAX = 16;
     private static final int NAME_CHARACTERS_MAX = 253;
 
@@ -26,7 +28,8 @@ public final class SearchDomains {
                 .toList();
     }
 
-    /// The name without one domain at its end, or without two: clients also append one to a name that has one.
+    /// Returns the variants of a name with a search domain removed once or twice. Clients also append a domain to
+    /// a name that already has a domain.
     Stream<String> stripDomains(String name) {
         return stripOneDomain(name).flatMap(shorter -> Stream.concat(Stream.of(shorter), stripOneDomain(shorter)));
     }
@@ -37,7 +40,8 @@ public final class SearchDomains {
                 .map(suffix -> name.substring(0, name.length() - suffix.length()));
     }
 
-    /// Notes that a search may begin. The name may get an address before it ends.
+    /// Records an NXDOMAIN response, after which the client may try the search domains. The name may gain an
+    /// address before that search ends.
     synchronized void recordDenial(String name) {
         if (name.length() <= NAME_CHARACTERS_MAX) {
             deniedNames.putLast(name, Deadline.after(SEARCH_PERIOD));
@@ -47,6 +51,7 @@ public final class SearchDomains {
         }
     }
 
+    /// Returns whether the task received NXDOMAIN for a name within the last two seconds.
     synchronized boolean wasJustDenied(String name) {
         Deadline end = deniedNames.get(name);
         return end != null && !end.isOver();

@@ -20,25 +20,27 @@ import java.util.stream.Stream;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
-/// The names of one overlay's services and their tasks. It does not change; [#next] creates the next version, and
-/// reads only the changed services, of possibly thousands.
+/// An immutable index of the DNS names of an overlay's services and tasks. [#next] creates the next version from
+/// the changed services only, because there may be thousands.
 ///
 /// @param services all services of this version
-/// @param recordSets by name in lower case: the addresses of each service that has the name
-/// @param names by address: the name that a reverse query returns
+/// @param recordSets the addresses of each service that has a name, by lower-case name
+/// @param names the name for reverse queries, by address
 record ServiceNames(
         List<OverlayNetwork.Service> services, PMap<String, List<RecordSet>> recordSets, PMap<InetAddress, String> names) {
     static final ServiceNames NONE = new ServiceNames(List.of(), HashTreePMap.empty(), HashTreePMap.empty());
-    /// `tasks.NAME` is always a name of the cluster, but `tasks.example.org` may exist elsewhere.
+    /// Matches `tasks.NAME` and `all-tasks.NAME`, which always belong to the cluster. Does not match
+    /// `tasks.example.org`, which may exist externally.
     static final Pattern TASKS_OF_SERVICE = Pattern.compile("(all-)?tasks\\.[^.]+");
-    /// `SERVICE.SLOT.ID`, or `SERVICE.NODE.ID` of a global service.
+    /// Matches a task name, `SERVICE.SLOT.ID` or for a global service `SERVICE.NODE.ID`. The ID is optional.
     private static final Pattern TASK = Pattern.compile("([^.]+)\\.([0-9]+|[0-9a-z]{25})(\\.[0-9a-z]{25})?");
 
-    /// The addresses of a name in one service; none while no task has it.
+    /// The addresses that a service contributes to a DNS name; none while no task has the name.
     ///
-    /// @param scope present if the name is a deployer's alias or host name
+    /// @param scope the visibility restriction, present if the name is a non-admin user's alias or host name
     record RecordSet(OverlayNetwork.Service service, Set<InetAddress> addresses, Optional<NameScope> scope) {}
 
+    /// Returns the index for a new list of services, processing only the services that changed.
     ServiceNames next(List<OverlayNetwork.Service> next) {
         ListChange<OverlayNetwork.Service> change = ListChange.between(services, next);
         PMap<String, List<RecordSet>> nextRecordSets = recordSets;
@@ -66,13 +68,15 @@ record ServiceNames(
         return new ServiceNames(next, nextRecordSets, nextNames);
     }
 
+    /// Returns the addresses of all visible services and tasks that have a name.
+    ///
     /// @param name the name in lower case
-    /// @param isVisible chooses among the aliases and host names of deployers
+    /// @param isVisible the filter for the stack-scoped aliases and host names of non-admin users
     Stream<InetAddress> addresses(String name, Predicate<NameScope> isVisible) {
         return visibleRecordSets(name, isVisible).flatMap(recordSet -> recordSet.addresses().stream());
     }
 
-    /// Whether it is the name of a slot, of a task, or of all tasks of a service, with or without an address.
+    /// Returns whether a name denotes a slot, a task or all tasks of a service, even if the name has no address.
     boolean isTaskName(String name, Predicate<NameScope> isVisible) {
         Matcher task = TASK.matcher(name);
         return (task.matches() && visibleRecordSets(task.group(1), isVisible).findAny().isPresent())
@@ -86,7 +90,8 @@ record ServiceNames(
                 .filter(recordSet -> recordSet.scope().stream().allMatch(isVisible));
     }
 
-    /// The names of the service and of its tasks, which the leader has judged to be its stack's.
+    /// Returns the full names of a service and the service's tasks. These names need no scope, because the leader
+    /// has validated that the names belong to the service's stack.
     private static Set<String> uniqueNames(OverlayNetwork.Service service) {
         // A task that is not ready comes as a service with the name `SERVICE.SLOT.ID`.
         String ofService = service.name().split("\\.", 2)[0];

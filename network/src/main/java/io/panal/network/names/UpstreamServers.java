@@ -19,41 +19,47 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-/// Sends queries to name servers outside the cluster.
+/// Forwards DNS queries to name servers outside the cluster.
 ///
-/// The host's servers are asked from its own namespace, where a local stub resolver is also reachable. A task's own
-/// servers are asked from the task's namespace, so they may be services on its networks.
+/// The host's servers are queried from the host's namespace, where a local stub resolver is reachable too. A
+/// task's own servers are queried from the task's namespace, and so may be services on the task's networks.
 ///
 /// @param configuration the host's `resolv.conf`
-/// @param avoidedUntil servers that recently did not answer, with a time of [System#nanoTime]; they are asked last
+/// @param avoidedUntil the servers that recently failed to respond, each tried last until the given
+///     [System#nanoTime]
 public record UpstreamServers(NetworkNamespace host, Path configuration, Map<Server, Long> avoidedUntil) {
     private static final int PORT = 53;
     private static final int TIMEOUT_MILLIS = 2_000;
+    /// The time for which an unresponsive server is tried last.
     private static final Duration AVOIDANCE_PERIOD = Duration.ofSeconds(10);
-    /// The largest answer by UDP that RFC 6891, 6.2.5 suggests. A longer one is cut, and the client asks by TCP.
+    /// The largest UDP response, as suggested by RFC 6891, 6.2.5. A longer response is truncated, and the client
+    /// retries over TCP.
     static final int UDP_RESPONSE_BYTES_MAX = 4096;
 
     private static final int FLAGS_OFFSET = 2;
     private static final byte TRUNCATED = 0x02;
 
-    /// @param address IPv4 or IPv6
-    /// @param from the namespace from which it is asked
+    /// An upstream DNS server.
+    ///
+    /// @param address the IPv4 or IPv6 address
+    /// @param from the network namespace from which queries are sent
     public record Server(String address, NetworkNamespace from) {}
 
+    /// Creates a forwarder for the servers in the given `resolv.conf`, with no server marked as unresponsive.
     public UpstreamServers(NetworkNamespace host, Path configuration) {
         this(host, configuration, new ConcurrentHashMap<>());
     }
 
-    /// The host's servers.
+    /// Returns the name servers currently listed in the host's `resolv.conf`.
     List<Server> servers() {
         return values("nameserver").stream()
                 .map(address -> new Server(address, host))
                 .toList();
     }
 
-    /// Sends a query to one server after the other, until one neither fails nor refuses.
+    /// Sends a query to each server in turn, until a response is neither SERVFAIL nor REFUSED.
     ///
-    /// @return the last refusal if all servers refuse; empty if none answers
+    /// @return that response, or else the last refusal; empty if no server responds
     Optional<ByteBuffer> forward(DnsMessage query, List<Server> servers, boolean datagram) {
         Optional<ByteBuffer> refused = Optional.empty();
         for (Server server : sortResponsiveFirst(servers)) {
@@ -78,8 +84,7 @@ public record UpstreamServers(NetworkNamespace host, Path configuration, Map<Ser
         return refused;
     }
 
-    /// The servers in the given order, but those that recently did not answer last, so that not each query waits
-    /// for them.
+    /// Moves recently unresponsive servers to the end of the list, so that not every query waits for a timeout.
     private List<Server> sortResponsiveFirst(List<Server> servers) {
         long now = System.nanoTime();
         avoidedUntil.values().removeIf(until -> until - now <= 0);
@@ -123,7 +128,8 @@ public record UpstreamServers(NetworkNamespace host, Path configuration, Map<Ser
         }
     }
 
-    /// The values of a keyword in the host's `resolv.conf`, in order; empty if the file is missing.
+    /// Returns the values of a keyword in the host's `resolv.conf`, in order, or an empty list if the file is
+    /// missing.
     public List<String> values(String keyword) {
         // ISO 8859-1 can decode any bytes, and comments may have any encoding.
         try (Stream<String> lines = Files.lines(configuration, StandardCharsets.ISO_8859_1)) {

@@ -13,22 +13,26 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Finds out whether the host's name servers still answer. Thread-safe.
+/// Monitors whether the host's DNS servers still respond. Thread-safe.
 ///
-/// A host may have none on purpose, so it asks nothing before a task has asked for an outside name.
+/// A host may deliberately have no DNS server, so probing begins only after a task has queried an external name.
 public final class UpstreamWatch {
-    /// A task that waits for a service asks for `db`, `db.shop_default` or `db.1.ID`, and servers ask for the
-    /// names of their clients' addresses.
+    /// Matches names that look like public domain names. Excludes `db`, `db.shop_default` and `db.1.ID`, which
+    /// tasks query while waiting for a service, and servers' reverse lookups of client addresses.
     private static final Pattern EXTERNAL_NAME =
             Pattern.compile(".+\\.(?!(arpa|local|localdomain|localhost|invalid)$)[a-z]+");
 
-    /// Asks for the servers of the root (RFC 1035, 4.1), which no owner of a domain can make fail.
+    /// A query for the root name servers (RFC 1035, 4.1), used as a probe because no domain owner can make this
+    /// query fail.
     private static final byte[] ROOT_NS_QUERY = {0x50, 0x41, 1, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 2, 0, 1};
 
-    /// Programs look for updates when they start. Only one that goes on asking needs the answer.
+    /// The time for which external queries must keep failing before tasks count as dependent on DNS. Many programs
+    /// merely check for updates at startup.
     private static final Duration SUSTAINED_FAILURE_PERIOD = Duration.ofSeconds(30);
 
+    /// The longest gap between two failed queries that still belong to the same run of failures.
     private static final Duration FAILURE_GAP_MAX = Duration.ofSeconds(25);
+    /// The time after a successful query in which no probe is needed.
     private static final Duration SUCCESS_VALIDITY = Duration.ofSeconds(10);
 
     private final UpstreamServers upstream;
@@ -44,7 +48,7 @@ public final class UpstreamWatch {
         this.upstream = upstream;
     }
 
-    /// Notes what the host's servers have made of a task's query.
+    /// Records the outcome of a task's query to the host's DNS servers. Ignores names that are not external.
     void recordResult(DnsMessage query, Optional<ByteBuffer> response) {
         if (!EXTERNAL_NAME.matcher(query.name()).matches()) {
             return;
@@ -69,7 +73,8 @@ public final class UpstreamWatch {
         hasSustainedFailures = sinceFirstFailure.hasReached(SUSTAINED_FAILURE_PERIOD);
     }
 
-    /// Begins to ask the servers, and returns what the previous look has found.
+    /// Returns a warning if the previous probe found the host's DNS servers unusable, and starts the next probe in
+    /// the background if due.
     public synchronized Optional<Condition> check() {
         if (lastSuccessfulQuery.isEmpty() && failureRunExpiry.isOver()) {
             return Optional.empty();
@@ -93,10 +98,11 @@ public final class UpstreamWatch {
         probeError = healthyUntil.isOver() ? errorMessage : "";
     }
 
-    /// @param fallbackQuery a query that was answered before, because a company's server may know only its own
-    /// names
+    /// Tests the host's DNS servers with a query for the root zone.
     ///
-    /// @return empty if a server answers
+    /// @param fallbackQuery a query that succeeded earlier, because a corporate server may resolve only internal
+    ///     names
+    /// @return the error message; an empty string if a server responds
     private String probe(Optional<DnsMessage> fallbackQuery) {
         List<UpstreamServers.Server> servers = upstream.servers();
         if (servers.isEmpty()) {
@@ -113,6 +119,7 @@ public final class UpstreamWatch {
                         servers.stream().map(UpstreamServers.Server::address).collect(Collectors.joining(" or ")));
     }
 
+    /// Returns whether a response arrived and is neither SERVFAIL nor REFUSED.
     private static boolean isUseful(Optional<ByteBuffer> response) {
         return response.isPresent() && !DnsMessage.isRefusal(response.get());
     }

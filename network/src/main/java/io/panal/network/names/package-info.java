@@ -1,7 +1,7 @@
-/// The DNS server of each task. It answers for services, tasks and containers on the task's networks, and forwards
-/// other queries to the servers of the task or the host. Start at [Resolver].
+/// Implements the embedded DNS server of each task. The server resolves the services, tasks and containers on the
+/// task's networks, and forwards other queries to the task's or the host's name servers. Start at [Resolver].
 ///
-/// **Invariant:** a task can only resolve names of networks that it is attached to.
+/// **Invariant:** a task can resolve only names in networks to which the task is attached.
 @NullMarked
 package io.panal.network.names;
 

@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Subnets for networks without a chosen one, in the order of their use.
+/// The address pools from which networks without a user-specified subnet get a subnet, in allocation order.
 public record AddressPools(List<Pool> pools) {
-    /// Docker's default pools contain neither: a dockerd that starts later restores its networks without looking at
-    /// the host's routes. A /22 has about as many addresses as a bridge can have ports.
+    /// The default pools, which lie outside Docker's default pools, because a dockerd that starts later restores
+    /// networks without checking the host's routes. A /22 has about as many addresses as a bridge can have ports.
     public static final AddressPools DEFAULT =
             new AddressPools(List.of(new Pool(Cidr.of("172.16.128.0/17"), 22), new Pool(Cidr.of("10.210.0.0/16"), 22)));
 
@@ -19,9 +19,13 @@ public record AddressPools(List<Pool> pools) {
         pools = List.copyOf(pools);
     }
 
-    /// @param base is divided into subnets
-    /// @param size prefix length of each subnet
+    /// An address range that is divided into subnets of equal size.
+    ///
+    /// @param base the whole range
+    /// @param size the prefix length of each subnet
     public record Pool(Cidr base, int size) {
+        /// Validates the subnet size, and clears the host bits of the base.
+        ///
         /// @throws IllegalArgumentException if a subnet would be larger than the base, or too small for two
         ///     hosts
         public Pool {
@@ -41,8 +45,8 @@ public record AddressPools(List<Pool> pools) {
             return base.contains(subnet.address());
         }
 
-        /// The next subnet. After the last address it returns one of the other family, which is not in any
-        /// base.
+        /// Returns the following subnet of the same size. At the end of the address space, returns a subnet of
+        /// the other address family, which lies outside the pool.
         private static Cidr nextSubnet(Cidr subnet) {
             BigInteger next = new BigInteger(1, subnet.address().getAddress())
                     .add(BigInteger.ONE.shiftLeft(subnet.bits() - subnet.prefix()));
@@ -71,17 +75,20 @@ public record AddressPools(List<Pool> pools) {
                 .findFirst();
     }
 
-    /// The first IPv4 subnet that overlaps none of those in use.
+    /// Returns the first IPv4 subnet of the pools that overlaps no used range, or empty if the pools are
+    /// exhausted.
     public Optional<Cidr> freeIpv4(List<Cidr> taken) {
         return firstFree(subnets(false), taken);
     }
 
-    /// The first IPv6 subnet that overlaps none of those in use. [#DEFAULT] has no IPv6 pools.
+    /// Returns the first IPv6 subnet of the pools that overlaps no used range, if any. [#DEFAULT] has no IPv6
+    /// pools.
     public Optional<Cidr> freeIpv6(List<Cidr> taken) {
         return firstFree(subnets(true), taken);
     }
 
-    /// As [#firstFree], without the first subnet, which is left to the default network.
+    /// Returns the first unused IPv4 subnet for the gateway bridge. Skips the very first subnet, which is reserved
+    /// for the default network.
     public Optional<Cidr> freeForGateway(List<Cidr> taken) {
         return firstFree(subnets(false).skip(1), taken);
     }

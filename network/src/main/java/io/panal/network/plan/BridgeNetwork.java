@@ -4,11 +4,11 @@ import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
 
-/// A bridge network of this host.
+/// The desired state of a bridge network on this host.
 ///
-/// @param device name of the bridge, at most 15 bytes
-/// @param gateways the bridge's own addresses with their subnets' prefixes, IPv4 first
-/// @param mtu the MTU of the bridge and its veth pairs, in bytes; 0 for the kernel's default
+/// @param device the bridge's interface name, at most 15 bytes
+/// @param gateways the bridge's own addresses with prefix lengths, IPv4 first
+/// @param mtu the MTU of the bridge and the veth pairs in bytes; 0 for the kernel's default
 public record BridgeNetwork(String id, String name, String device, List<Cidr> gateways, int mtu, Traffic traffic)
         implements HostNetwork {
     public BridgeNetwork {
@@ -22,13 +22,13 @@ public record BridgeNetwork(String id, String name, String device, List<Cidr> ga
                 : gateways.stream().map(Cidr::address).toList();
     }
 
-    /// Whether one of its families has this mode.
+    /// Returns whether IPv4 or IPv6 uses the given gateway mode.
     public boolean hasMode(Mode mode) {
         return traffic.ipv4().mode() == mode || traffic.ipv6().mode() == mode;
     }
 
-    /// The mode of a family. An isolated network is also isolated in a family that it lacks, because a container can
-    /// give itself a link-local address.
+    /// Returns the effective gateway mode for IPv6 or IPv4. An isolated network is also isolated in an
+    /// unconfigured address family, because a container can add a link-local address.
     public Mode mode(boolean ipv6) {
         boolean isLacking = gateways.stream().noneMatch(address -> address.isIpv6() == ipv6);
         return isLacking && hasMode(Mode.ISOLATED)
@@ -36,34 +36,34 @@ public record BridgeNetwork(String id, String name, String device, List<Cidr> ga
                 : traffic.gateway(ipv6).mode();
     }
 
-    /// Docker's gateway modes.
+    /// The gateway modes of Docker's bridge driver, which control NAT and external access to containers.
     public enum Mode {
-        /// The outside reaches only the host's published ports.
+        /// Lets external hosts reach containers only through the host's published ports.
         NAT,
-        /// As [#NAT], and the outside also reaches all ports at the containers' own addresses.
+        /// Works like [#NAT], but also lets external hosts reach all ports at the container addresses.
         NAT_UNPROTECTED,
-        /// No address is translated. The outside reaches the published ports at the containers' own addresses.
+        /// Disables NAT. External hosts reach the published ports at the container addresses.
         ROUTED,
-        /// Only in an internal network: the containers and the host do not reach each other either.
+        /// Blocks even the traffic between the containers and the host. Valid only for an internal network.
         ISOLATED
     }
 
-    /// How the host connects one family of addresses to the outside.
+    /// The gateway mode and source NAT address of a bridge network, for IPv4 or IPv6.
     ///
-    /// @param source the source address of translated packets; empty for the address of the interface by which
-    ///     they leave
+    /// @param source the source NAT address; empty to use the address of the outgoing interface
     public record Gateway(Mode mode, Optional<InetAddress> source) {
         public static final Gateway DEFAULT = new Gateway(Mode.NAT, Optional.empty());
     }
 
-    /// What the firewall allows.
+    /// The firewall and NAT settings of a bridge network.
     ///
-    /// @param internal drops packets from and to the outside; containers reach only each other and the host
+    /// @param internal whether external traffic is dropped, so that containers reach only each other and the host
     /// @param betweenContainers whether containers can reach each other
-    /// @param masquerade whether packets to the outside get the host's address
+    /// @param masquerade whether outbound packets get the host's source address
     public record Traffic(boolean internal, boolean betweenContainers, boolean masquerade, Gateway ipv4, Gateway ipv6) {
         public static final Traffic DEFAULT = new Traffic(false, true, true, Gateway.DEFAULT, Gateway.DEFAULT);
 
+        /// Returns the gateway settings for IPv6 if the argument is true, and otherwise for IPv4.
         public Gateway gateway(boolean ofIpv6) {
             return ofIpv6 ? ipv6 : ipv4;
         }

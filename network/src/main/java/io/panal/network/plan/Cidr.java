@@ -8,13 +8,15 @@ import java.util.regex.Pattern;
 
 /// An address with a prefix length. It can stand for an interface's address or for a subnet.
 // The shape NUMBER stores the literal address, never a name that was looked up for it.
+/// An IPv4 or IPv6 address with a prefix length, such as `10.0.0.2/24`. The host bits may be set.
 public record Cidr(
         @JsonFormat(shape = JsonFormat.Shape.NUMBER) InetAddress address, int prefix) {
-    /// Two or more groups of zeros in a row.
+    /// Matches two or more consecutive zero groups in an IPv6 address, which `::` can replace.
     private static final Pattern ZERO_GROUPS = Pattern.compile("(?<![0-9a-f])0(?::0)+(?![0-9a-f])");
 
-    /// @param text such as `10.0.0.2/24`
-    /// @throws IllegalArgumentException if the text has another form
+    /// Parses CIDR notation, such as `10.0.0.2/24`.
+    ///
+    /// @throws IllegalArgumentException if the address or the prefix length is missing or invalid
     public static Cidr of(String text) {
         int slash = text.indexOf('/');
         if (slash < 0) {
@@ -27,16 +29,17 @@ public record Cidr(
         return read;
     }
 
-    /// The length of the address in bits: 32 or 128.
+    /// Returns the length of the address in bits: 32 or 128.
     public int bits() {
         return 8 * address.getAddress().length;
     }
 
+    /// Returns true for an IPv6 address, and false for IPv4.
     public boolean isIpv6() {
         return bits() == 128;
     }
 
-    /// The subnet's first address, with the same prefix.
+    /// Returns the subnet's network address, with the host bits cleared and the same prefix length.
     public Cidr network() {
         byte[] mask = mask();
         byte[] bytes = address.getAddress();
@@ -46,7 +49,8 @@ public record Cidr(
         return new Cidr(address(bytes), prefix);
     }
 
-    /// The subnet's address that ends with the bytes of another address.
+    /// Returns the network address with the last bytes replaced by another address, for example to embed IPv4 in
+    /// IPv6.
     public InetAddress endingWith(InetAddress end) {
         byte[] bytes = network().address.getAddress();
         byte[] last = end.getAddress();
@@ -54,7 +58,7 @@ public record Cidr(
         return address(bytes);
     }
 
-    /// The subnet's mask, with as many bytes as the address.
+    /// Returns the subnet mask, with as many bytes as the address.
     public byte[] mask() {
         byte[] mask = new byte[bits() / 8];
         for (int bit = 0; bit < prefix; bit++) {
@@ -63,7 +67,7 @@ public record Cidr(
         return mask;
     }
 
-    /// The subnet's last address.
+    /// Returns the highest address of the subnet, which for IPv4 is the broadcast address.
     public InetAddress last() {
         byte[] mask = mask();
         byte[] bytes = address.getAddress();
@@ -73,16 +77,19 @@ public record Cidr(
         return address(bytes);
     }
 
+    /// Returns whether an address lies in this subnet. False for the other address family.
     public boolean contains(InetAddress other) {
         return other.getAddress().length == address.getAddress().length
                 && new Cidr(other, prefix).network().equals(network());
     }
 
+    /// Returns whether the two subnets have any address in common.
     public boolean overlaps(Cidr other) {
         return prefix <= other.prefix ? contains(other.address) : other.contains(address);
     }
 
-    /// The next address; the first one follows the last one.
+    /// Returns the given address plus 1, wrapping around at the end of the address space. Subnet bounds are not
+    /// checked.
     public InetAddress nextAddress(InetAddress previous) {
         byte[] bytes = previous.getAddress();
         for (int i = bytes.length - 1; i >= 0; i--) {
@@ -102,7 +109,8 @@ public record Cidr(
         }
     }
 
-    /// An address in its usual form; for IPv6 the shortest one (RFC 5952).
+    /// Formats an address in standard notation: dotted decimal for IPv4, and the shortest form for IPv6 (RFC
+    /// 5952).
     public static String formatAddress(InetAddress address) {
         String full = address.getHostAddress();
         if (address.getAddress().length == 4) {
@@ -118,7 +126,7 @@ public record Cidr(
                 .orElse(plain);
     }
 
-    /// Parses an address in its usual form.
+    /// Parses an IPv4 or IPv6 address in standard notation.
     ///
     /// @throws IllegalArgumentException for other forms, such as Java's `10.9` for 10.0.0.9
     public static InetAddress parseAddress(String text) {

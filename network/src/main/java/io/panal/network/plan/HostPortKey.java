@@ -8,16 +8,18 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// A published port of this node.
+/// Identifies a published port of this node by protocol, number and host address.
 ///
-/// @param port 1 to 65,535
+/// @param port the port number, 1 to 65,535
 /// @param address an address of this node; empty for all addresses
 public record HostPortKey(Protocol protocol, int port, String address) implements Comparable<HostPortKey> {
     private static final Comparator<HostPortKey> ORDER = Comparator.comparing(HostPortKey::protocol)
             .thenComparingInt(HostPortKey::port)
             .thenComparing(HostPortKey::address);
 
-    /// @param protocol `tcp` or `udp`
+    /// Creates a port key from a protocol name.
+    ///
+    /// @param protocol the name `tcp` or `udp`
     /// @return empty for another protocol, such as `sctp`
     public static Optional<HostPortKey> of(String protocol, int port, String address) {
         return Stream.of(Protocol.values())
@@ -26,22 +28,24 @@ public record HostPortKey(Protocol protocol, int port, String address) implement
                 .findFirst();
     }
 
-    /// The key of a task's host port; empty also if it needs no port of this node.
+    /// Returns the key of a task's host port, or empty if the protocol is unsupported or the port is routed and
+    /// needs no host port.
     public static Optional<HostPortKey> of(TaskNetwork.HostPort port) {
         return of(port.protocol(), port.publishedPort(), port.address())
                 .filter(key -> key.port() != TaskNetwork.HostPort.ROUTED);
     }
 
+    /// Returns whether the port is bound to a single host address rather than to all addresses.
     public boolean hasAddress() {
         return !address.isEmpty();
     }
 
-    /// The key in the nf_tables maps: `protocol . port`, or `address . protocol . port`.
+    /// Encodes this port as an nf_tables key: `protocol . port`, or `address . protocol . port`.
     public byte[] mapKey() {
         return prependAddress(Nftables.concatenate(new byte[] {protocol.number()}, Expression.port(port)));
     }
 
-    /// The key of one of its tasks: `port . slot`, or `address . port . slot`.
+    /// Encodes the nf_tables key of a load-balancing slot of this port: `port . slot`, or `address . port . slot`.
     public byte[] slotKey(int slot) {
         return prependAddress(Nftables.concatenate(Expression.port(port), Expression.host32(slot)));
     }

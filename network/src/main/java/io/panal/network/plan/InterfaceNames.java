@@ -3,40 +3,42 @@ package io.panal.network.plan;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 
-/// Derives the names of interfaces in the host's namespace.
+/// Derives the names of Panal's interfaces in the host's namespace.
 ///
-/// Each begins with `panal`, so that it is never one of Docker's, and one rule of a firewall covers all. The kernel
-/// allows 15 bytes.
+/// Every name begins with `panal`, so that no name collides with Docker's, and a single firewall rule covers all
+/// interfaces. The kernel allows 15 bytes.
 public final class InterfaceNames {
     private static final String VETH_PREFIX = "panalv";
     private static final int ID_DIGITS = 9;
 
     private InterfaceNames() {}
 
-    /// The bridge of a network.
+    /// Returns the default interface name for a bridge network: `panal-` and the start of the network ID.
     public static String bridge(String networkId) {
         return "panal-" + networkId.substring(0, ID_DIGITS);
     }
 
-    /// The parent of a macvlan or ipvlan network that has none on the host.
+    /// Returns the name of the substitute parent interface for a macvlan or ipvlan network that specifies no
+    /// parent.
     public static String parent(String networkId) {
         return "panalm" + networkId.substring(0, ID_DIGITS);
     }
 
-    /// The other end of a [#parent].
+    /// Returns the name of the veth peer of a substitute [#parent] interface.
     public static String peer(String parent) {
         return "panalx" + parent.substring("panalm".length());
     }
 
-    /// The host's end of a task's veth pair. It is a hash, because the name has no room for both parts.
+    /// Returns the name of the host end of a task's veth pair. The name contains a hash, because the task ID and
+    /// the device would not fit.
     ///
-    /// @param device the task's end
+    /// @param device the interface name inside the task
     public static String port(String taskId, String device) {
         UUID hash = UUID.nameUUIDFromBytes((taskId + " " + device).getBytes(StandardCharsets.UTF_8));
         return VETH_PREFIX + hash.toString().replace("-", "").substring(0, ID_DIGITS);
     }
 
-    /// Whether a name is that of a [#port].
+    /// Returns whether an interface name has the format that [#port] generates for tasks' veth pairs.
     public static boolean isPort(String name) {
         return name.matches(VETH_PREFIX + "[0-9a-f]{" + ID_DIGITS + "}");
     }

@@ -8,13 +8,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// The wanted state of the cluster's networks on this node.
+/// The desired state of the cluster's networks on this node.
 ///
-/// @param nodeAddress the address that other nodes send tunnel packets to: the advertise or data-path address
-/// @param dataPathPort UDP port of VXLAN; Docker's default is 4789
-/// @param overlays the networks that this node takes part in
-/// @param nodes the addresses of all nodes of the swarm, as they report them; empty if the leader does not tell
-/// @param targets by service id, the ports on which its tasks take connections from the ingress network
+/// @param nodeAddress the advertise or data-path address, to which other nodes send tunnel packets
+/// @param dataPathPort the VXLAN UDP port; Docker's default is 4789
+/// @param overlays the overlay networks on this node
+/// @param nodes the self-reported addresses of all swarm nodes; empty if the leader does not send the list
+/// @param targets the ports on which tasks accept connections from the ingress network, by service ID
 public record NetworkState(
         String nodeAddress,
         int dataPathPort,
@@ -27,11 +27,13 @@ public record NetworkState(
         targets = Map.copyOf(targets);
     }
 
-    /// For tasks that are not described as those of a service: each takes the targets of all published ports.
+    /// Creates a state without per-service port filters. Tasks that are not assigned to a service accept the
+    /// target ports of all published ports.
     public NetworkState(String nodeAddress, int dataPathPort, List<OverlayNetwork> overlays, List<String> nodes) {
         this(nodeAddress, dataPathPort, overlays, nodes, Map.of("", allTargets(overlays)));
     }
 
+    /// Creates a state without a list of nodes and without per-service port filters.
     public NetworkState(String nodeAddress, int dataPathPort, List<OverlayNetwork> overlays) {
         this(nodeAddress, dataPathPort, overlays, List.of());
     }
@@ -43,25 +45,28 @@ public record NetworkState(
                 .collect(Collectors.toSet());
     }
 
+    /// Returns a copy in which the given overlays replace the current overlays.
     public NetworkState withOverlays(List<OverlayNetwork> others) {
         return new NetworkState(nodeAddress, dataPathPort, others, nodes, targets);
     }
 
-    /// The addresses that may send to this node: those of all nodes, or else the hosts of remote endpoints.
+    /// Returns the addresses that may send cluster traffic to this node: all swarm nodes, or without a node list,
+    /// the hosts of remote endpoints.
     public List<String> trustedNodeAddresses() {
         return nodes.isEmpty() ? peerHosts().stream().map(Cidr::formatAddress).sorted().toList() : nodes;
     }
 
-    /// UDP port of encrypted networks, which follows that of VXLAN.
+    /// Returns the UDP port for encrypted overlays, which is the VXLAN port plus 1.
     public int encryptionPort() {
         return encryptionPort(dataPathPort);
     }
 
+    /// Returns the UDP port for encrypted overlays, which is the given VXLAN port plus 1.
     public static int encryptionPort(int dataPathPort) {
         return dataPathPort + 1;
     }
 
-    /// The hosts of all remote endpoints.
+    /// Returns the addresses of the other nodes that have endpoints in this node's overlays.
     public Set<InetAddress> peerHosts() {
         return overlays.stream()
                 .flatMap(overlay -> overlay.peers().stream())
@@ -69,7 +74,7 @@ public record NetworkState(
                 .collect(Collectors.toSet());
     }
 
-    /// The same state, without new connections to tasks on some hosts.
+    /// Returns a copy in which tasks on the given hosts get no new connections.
     public NetworkState withoutBackendsOn(Set<InetAddress> hosts) {
         return hosts.isEmpty()
                 ? this
@@ -77,7 +82,7 @@ public record NetworkState(
                         overlays.stream().map(overlay -> overlay.withoutBackendsOn(hosts)).toList());
     }
 
-    /// The subnets of all overlays, such as `10.0.0.0/24`.
+    /// Returns the subnets of all overlays, such as `10.0.0.0/24`.
     public List<String> subnets() {
         return overlays.stream()
                 .flatMap(overlay -> overlay.subnets().stream())
@@ -85,7 +90,8 @@ public record NetworkState(
                 .toList();
     }
 
-    /// The ingress network, by which nodes forward connections to published ports.
+    /// Returns the ingress network, through which nodes forward connections to published ports, if present on this
+    /// node.
     public Optional<OverlayNetwork> ingress() {
         // While the ingress network is replaced, there are two. This node has an address only
         // in the new one.

@@ -10,15 +10,15 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// An overlay network from one node's point of view.
+/// The desired state of an overlay network on a single node.
 ///
-/// @param vni VXLAN id, 1 to 16,777,215, different for each overlay
-/// @param mtu between the nodes, in bytes; 0 for the MTU of the interface with the node's address
-/// @param internal whether its tasks have no access to the outside
-/// @param hostAddress the node's own endpoint with prefix; only in the ingress network
-/// @param keys if the network is encrypted
-/// @param peers endpoints on other nodes, including those of the nodes themselves
-/// @param published ports; only in the ingress network
+/// @param vni the VXLAN ID, 1 to 16,777,215, unique per overlay
+/// @param mtu the MTU between the nodes in bytes; 0 for the MTU of the interface with the node's address
+/// @param internal whether the tasks have no external access
+/// @param hostAddress the node's own address with the prefix length; only in the ingress network
+/// @param keys the encryption keys; empty for an unencrypted network
+/// @param peers the endpoints on other nodes, including the nodes' own endpoints
+/// @param published the published ports; only in the ingress network
 public record OverlayNetwork(
         String id,
         String name,
@@ -39,8 +39,8 @@ public record OverlayNetwork(
         published = List.copyOf(published);
     }
 
-    /// The same overlay, without new connections to tasks on some hosts. A service whose tasks are all on these
-    /// hosts keeps them, because they may still work.
+    /// Returns a copy in which tasks on the given hosts get no new connections. A service with tasks only on these
+    /// hosts keeps all tasks, because the tasks may still work.
     OverlayNetwork withoutBackendsOn(Set<InetAddress> hosts) {
         Set<String> avoided = peers.stream()
                 .filter(peer -> hosts.contains(InetAddress.ofLiteral(peer.host())))
@@ -68,14 +68,15 @@ public record OverlayNetwork(
                         .toList());
     }
 
-    /// The same overlay with additional subnets.
+    /// Returns a copy with the given subnets appended.
     public OverlayNetwork withAdditionalSubnets(List<Subnet> more) {
         List<Subnet> all = Stream.concat(subnets.stream(), more.stream()).toList();
         return new OverlayNetwork(
                 id, name, vni, all, mtu, ingress, internal, hostAddress, keys, peers, services, published);
     }
 
-    /// The IPv4 subnets besides the one with the host's own address.
+    /// Returns the IPv4 subnets that do not contain the host's own address. Returns none if the host has no
+    /// address in this overlay.
     public List<Cidr> otherSubnets() {
         return subnets.stream()
                 .map(subnet -> Cidr.of(subnet.cidr()))
@@ -86,6 +87,7 @@ public record OverlayNetwork(
                 .toList();
     }
 
+    /// Returns the backends without the avoided addresses, or all backends if none would remain.
     private static <T> List<T> excludeUnlessEmpty(List<T> backends, Function<T, String> address, Set<String> avoided) {
         List<T> others = backends.stream()
                 .filter(backend -> !avoided.contains(address.apply(backend)))
@@ -93,23 +95,26 @@ public record OverlayNetwork(
         return others.isEmpty() ? backends : others;
     }
 
-    /// @param cidr such as `10.0.0.0/24`
-    /// @param gateway an address in it, such as `10.0.0.1`
+    /// A subnet of an overlay network.
+    ///
+    /// @param cidr the subnet, such as `10.0.0.0/24`
+    /// @param gateway the gateway address, such as `10.0.0.1`
     public record Subnet(String cidr, String gateway) {}
 
-    /// An endpoint on another node.
+    /// An overlay endpoint on another node.
     ///
-    /// @param ip address in the overlay
-    /// @param host address of its node
-    /// @param task the id of the task, if its successor may get the same address; otherwise empty
+    /// @param ip the address in the overlay
+    /// @param host the address of the endpoint's node
+    /// @param task the task ID if a replacement task may get the same address; otherwise empty
     public record Peer(String ip, String host, String task) {
+        /// Describes a remote endpoint whose address does not pass to a replacement task.
         public Peer(String ip, String host) {
             this(ip, host, "");
         }
     }
 
-    /// Returns the addresses that slots have on other nodes. A task of this node with such an address has been
-    /// replaced while the node was away.
+    /// Returns the stable addresses of service slots whose tasks run on other nodes. A local task with such an
+    /// address was replaced while this node was unreachable.
     public Set<InetAddress> remoteSlotAddresses() {
         return peers.stream()
                 .filter(peer -> !peer.task().isEmpty())
@@ -117,13 +122,13 @@ public record OverlayNetwork(
                 .collect(Collectors.toSet());
     }
 
-    /// A service with tasks in the overlay.
+    /// The DNS names and load-balancing backends of a service in an overlay.
     ///
-    /// @param vips virtual addresses in this overlay; none for DNS round robin
-    /// @param aliases additional names in this overlay
-    /// @param backends tasks that may get new connections, in the same order on all nodes
-    /// @param scope empty for an administrator's service, whose names everybody resolves
-    /// @param slotNames the host names of its slots, with or without a task
+    /// @param vips the virtual IPs in this overlay; none for DNS round robin
+    /// @param aliases the additional names in this overlay
+    /// @param backends the tasks that may get new connections, in the same order on all nodes
+    /// @param scope the visibility of the names; empty for an administrator's service, which everybody can resolve
+    /// @param slotNames the host names of the service's slots, with or without a task
     public record Service(
             String name,
             List<String> aliases,
@@ -131,6 +136,7 @@ public record OverlayNetwork(
             List<Backend> backends,
             Optional<NameScope> scope,
             List<String> slotNames) {
+        /// Describes a service whose names everybody can resolve, and that has no per-slot host names.
         public Service(String name, List<String> aliases, List<String> vips, List<Backend> backends) {
             this(name, aliases, vips, backends, Optional.empty(), List.of());
         }
@@ -142,32 +148,34 @@ public record OverlayNetwork(
             backends = List.copyOf(backends);
         }
 
-        /// Returns this object if no backend is avoided, so that `ListChange` recognizes it.
+        /// Removes the backends with the given addresses, unless none would remain. Returns this same object
+        /// if nothing changes, because `ListChange` compares by identity.
         private Service withoutBackends(Set<String> avoided) {
             List<Backend> others = excludeUnlessEmpty(backends, Backend::ip, avoided);
             return others.size() == backends.size() ? this : new Service(name, aliases, vips, others, scope, slotNames);
         }
     }
 
-    /// A task's endpoint.
+    /// The overlay address and DNS names of a service's task.
     ///
-    /// @param names task name, short container id and aliases
+    /// @param names the task name, the short container ID and the aliases
     public record Backend(String ip, List<String> names) {
         public Backend {
             names = List.copyOf(names);
         }
     }
 
-    /// A published port, on which every node accepts connections.
+    /// A port published through the routing mesh, on which every node accepts connections.
     ///
-    /// @param protocol `tcp` or `udp`
-    /// @param publishedPort 1 to 65,535, on the nodes
-    /// @param targetPort 1 to 65,535, in the tasks
-    /// @param backends ingress addresses of the tasks that may get new connections; empty rejects connections
-    /// @param address empty for all addresses; otherwise only the nodes that have it accept connections, and
-    ///   only there
+    /// @param protocol the name `tcp` or `udp`
+    /// @param publishedPort the port on the nodes, 1 to 65,535
+    /// @param targetPort the port in the tasks, 1 to 65,535
+    /// @param backends the ingress addresses of the tasks that may get new connections; an empty list rejects
+    ///     connections
+    /// @param address the only host address that accepts connections, on the nodes that have this address; empty
+    ///     for all addresses
     public record Published(String protocol, int publishedPort, int targetPort, List<String> backends, String address) {
-        /// A port on all addresses.
+        /// Describes a port that is published on all host addresses.
         public Published(String protocol, int publishedPort, int targetPort, List<String> backends) {
             this(protocol, publishedPort, targetPort, backends, "");
         }

@@ -4,13 +4,13 @@ import io.panal.kernel.netlink.Links;
 import java.net.InetAddress;
 import java.util.List;
 
-/// A macvlan or ipvlan network of this host. Its containers have interfaces on one of the host's interfaces, and so
-/// are direct neighbours of other machines there.
+/// The desired state of a macvlan or ipvlan network on this host. The containers' interfaces sit on a parent
+/// interface of the host, and so share a link with other machines.
 ///
-/// @param childType type and mode of the containers' interfaces
-/// @param nextHops the next hops, at most one of each family; none in an internal network
-/// @param onLinkSubnets subnets that containers reach without a next hop: all addresses in ipvlan's l3 modes, where
-///   the host routes
+/// @param childType the type and mode of the containers' interfaces
+/// @param nextHops the default gateways, at most 1 per address family; none in an internal network
+/// @param onLinkSubnets the subnets that containers reach without a next hop: all addresses in ipvlan's l3 modes,
+///     where the host routes
 public record ParentNetwork(
         String id,
         String name,
@@ -24,20 +24,21 @@ public record ParentNetwork(
         onLinkSubnets = List.copyOf(onLinkSubnets);
     }
 
-    /// The parent interface on the host; its name has at most 15 bytes.
+    /// The host interface on which a macvlan or ipvlan network is based.
     public sealed interface Parent {
+        /// Returns the name of the parent interface, at most 15 bytes.
         String device();
 
-        /// An interface that exists independently of Panal.
+        /// A parent interface that must already exist on the host, and that Panal does not manage.
         record Present(String device) implements Parent {}
 
-        /// A VLAN interface, which is created if it is missing.
+        /// A VLAN parent interface, which Panal creates if missing.
         ///
-        /// @param below the interface that carries the tagged frames
-        /// @param number VLAN id, 1 to 4094
+        /// @param below the underlying interface that carries the tagged frames
+        /// @param number the VLAN ID, 1 to 4094
         record Vlan(String device, String below, int number) implements Parent {}
 
-        /// An interface that is created for this network and leads nowhere, so that its
+        /// A substitute parent interface without external connectivity, created for a single network whose
         /// containers reach only each other.
         record Isolated(String device) implements Parent {}
     }

@@ -8,18 +8,18 @@ import java.util.Set;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
-/// A version of the virtual addresses (VIPs) in one overlay, with the tasks behind them.
+/// A versioned snapshot of an overlay's virtual IPs (VIPs) and the backend tasks.
 ///
-/// @param version a different number for each object
-/// @param previous the version that `changed` refers to
-/// @param tasks the tasks' addresses, by virtual address
-/// @param changed the addresses whose tasks may differ from the previous version
+/// @param version a number that is unique to this snapshot
+/// @param previous the version to which `changed` refers
+/// @param tasks the task addresses, by VIP
+/// @param changed the VIPs whose tasks may differ from the previous version
 public record ServiceBackends(
         long version, long previous, PMap<InetAddress, List<InetAddress>> tasks, Set<InetAddress> changed) {
     public static final ServiceBackends NONE = new ServiceBackends(0, 0, HashTreePMap.empty(), Set.of());
 
-    /// The addresses whose tasks may differ between two lists of versions, one for each network: usually
-    /// few of thousands.
+    /// Returns the VIPs whose backends may differ between two lists with a snapshot per network. The result is
+    /// usually a few of thousands, but contains all VIPs unless the versions are consecutive.
     public static Set<InetAddress> changedVips(List<ServiceBackends> before, List<ServiceBackends> after) {
         boolean isNextVersion = before.size() == after.size();
         Set<InetAddress> changed = new HashSet<>();
@@ -36,7 +36,8 @@ public record ServiceBackends(
         return changed;
     }
 
-    /// The tasks behind an address. If two networks have the address, the last one counts.
+    /// Returns the task addresses behind a VIP, or empty for an unknown VIP. If several networks have the VIP, the
+    /// last network wins.
     public static Optional<List<InetAddress>> backendsOf(List<ServiceBackends> networks, InetAddress address) {
         for (int last = networks.size() - 1; last >= 0; last--) {
             List<InetAddress> tasks = networks.get(last).tasks().get(address);

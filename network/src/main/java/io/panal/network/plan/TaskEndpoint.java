@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// A task's interface on one network.
+/// A task's interface and addresses on a single network.
 ///
-/// @param device name in the task's namespace, such as `eth0`
-/// @param moreAddresses see [TaskNetwork.Attachment]
-/// @param onLinkSubnets see [TaskNetwork.Attachment]
-/// @param local present on a network of this host, absent on an overlay
+/// @param device the interface name in the task's namespace, such as `eth0`
+/// @param moreAddresses the additional addresses; see [TaskNetwork.Attachment]
+/// @param onLinkSubnets the other subnets that are reached without a next hop
+/// @param local the settings for a host-local network; empty on an overlay
 public record TaskEndpoint(
         String networkId,
         String device,
@@ -38,20 +38,21 @@ public record TaskEndpoint(
                 network.map(ofHost -> Local.of(ofHost, attachment)));
     }
 
-    /// What only endpoints on networks of this host have.
+    /// The additional settings of an endpoint on a host-local network.
     ///
-    /// @param networkName among networks of equal priority, the first by name gets the default route
-    /// @param gateways next hops to the outside; none in an internal network
-    /// @param mac chosen by the user, or empty
-    /// @param priority see [TaskNetwork.Attachment]
-    /// @param childKind `macvlan` or `ipvlan`; empty on a bridge
+    /// @param networkName the network's name; among equal priorities, the first name gets the default route
+    /// @param gateways the default gateways; none in an internal network
+    /// @param mac the user-specified MAC, or empty
+    /// @param priority the gateway priority; see [TaskNetwork.Attachment]
+    /// @param childKind the type `macvlan` or `ipvlan`; empty on a bridge
     record Local(
             String networkName,
             @JsonFormat(shape = JsonFormat.Shape.NUMBER) List<InetAddress> gateways,
             String mac,
             long priority,
             String childKind) {
-        /// The network with the default route comes first.
+        /// Orders endpoints by descending priority and then by network name, so that the first endpoint gets
+        /// the default route.
         static final Comparator<Local> DEFAULT_ROUTE_FIRST = Comparator.comparingLong(
                         (Local endpoint) -> -endpoint.priority())
                 .thenComparing(Local::networkName);
@@ -75,17 +76,18 @@ public record TaskEndpoint(
         }
     }
 
-    /// Whether it only answers the nodes' proxies. All else in the task is as it would be without this endpoint.
+    /// Returns whether this ingress endpoint exists only so that the nodes' HTTP proxies can reach the task. Such
+    /// an endpoint affects nothing else in the task.
     public boolean isForRoutes() {
         return local.isEmpty() && device.equals(TaskNetwork.Attachment.ROUTES_DEVICE);
     }
 
-    /// All addresses, IPv4 first.
+    /// Returns all addresses of this interface, IPv4 first.
     public List<Cidr> addresses() {
         return Stream.concat(Stream.of(address), moreAddresses.stream()).toList();
     }
 
-    /// The first address of a family that is not link-local.
+    /// Returns the first IPv6 or IPv4 address that is not link-local, if any.
     public Optional<InetAddress> routableAddress(boolean ipv6) {
         return addresses().stream()
                 .filter(cidr -> cidr.isIpv6() == ipv6 && !cidr.address().isLinkLocalAddress())
@@ -93,7 +95,8 @@ public record TaskEndpoint(
                 .findFirst();
     }
 
-    /// The interface to create, with the user's MAC or one that is derived from the address.
+    /// Returns the name and MAC of the interface to create. The MAC is user-specified or derived from the IP
+    /// address.
     public Links.NamespaceLink link() {
         String chosen = local.map(Local::mac).orElse("");
         if (!chosen.isEmpty()) {
@@ -111,17 +114,18 @@ public record TaskEndpoint(
         return Links.NamespaceLink.of(device, address.address());
     }
 
-    /// @param kind `macvlan` or `ipvlan`
+    /// Returns whether this interface has the given type, `macvlan` or `ipvlan`.
     public boolean isChildOfKind(String kind) {
         return local.filter(endpoint -> endpoint.childKind().equals(kind)).isPresent();
     }
 
-    /// Whether it is a macvlan or ipvlan interface, and not the end of a veth pair.
+    /// Returns whether this is a macvlan or ipvlan interface rather than the end of a veth pair.
     public boolean isOnParent() {
         return local.filter(endpoint -> !endpoint.childKind().isEmpty()).isPresent();
     }
 
-    /// The next hop of a family on a network of this host.
+    /// Returns the IPv6 or IPv4 gateway of a host-local network. Returns empty on an overlay or an internal
+    /// network.
     public Optional<InetAddress> gateway(boolean ipv6) {
         return local.stream()
                 .flatMap(endpoint -> endpoint.gateways().stream())

@@ -11,19 +11,19 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// A task's network as this node implements it: the wanted network, with the names and addresses that this node has
-/// chosen. [TaskPlanFile] stores it for the next daemon.
+/// A task's desired network settings, together with the interface names and addresses that this node has assigned.
+/// [TaskPlanFile] stores the plan for the next daemon.
 ///
-/// @param endpoints the endpoints, in the order of the task's interfaces; the ingress network is first, or last if
-///     it is [only for routes][TaskEndpoint#isForRoutes]
-/// @param gatewayAddress the task's address on the gateway bridge, if it is connected to it
+/// @param endpoints the endpoints in interface order; the ingress network is first, or last if used
+///     [only for routes][TaskEndpoint#isForRoutes]
+/// @param gatewayAddress the task's address on the gateway bridge; empty if not connected
 public record TaskPlan(TaskNetwork task, List<TaskEndpoint> endpoints, Optional<Cidr> gatewayAddress) {
-    /// Begins the names of tasks' bridge ports in overlays.
+    /// The name prefix of the bridge ends of tasks' veth pairs in overlays.
     public static final String PORT_PREFIX = "t-";
 
     private static final String DEVICE_PREFIX = "eth";
-    /// Standalone containers join and leave networks, so the gateway bridge's interface cannot have the next
-    /// number.
+    /// The name of the gateway bridge interface in a standalone container. The next `ethN` cannot be used, because
+    /// such a container joins and leaves networks.
     private static final String STANDALONE_GATEWAY_DEVICE = "gateway";
     private static final int INTERFACE_NAME_LENGTH_MAX = 15;
 
@@ -31,9 +31,9 @@ public record TaskPlan(TaskNetwork task, List<TaskEndpoint> endpoints, Optional<
         endpoints = List.copyOf(endpoints);
     }
 
-    /// Numbers the interfaces in the order of the attachments, after that of the ingress network.
+    /// Creates a task's plan, numbering the interfaces in attachment order with the ingress network first.
     ///
-    /// @param networks finds networks of this host by id
+    /// @param networks the lookup of host-local networks by ID
     public static TaskPlan of(
             TaskNetwork task,
             Optional<String> ingressId,
@@ -53,9 +53,9 @@ public record TaskPlan(TaskNetwork task, List<TaskEndpoint> endpoints, Optional<
         return new TaskPlan(task, endpoints, gatewayAddress);
     }
 
-    /// The user's name for an interface, or the first free one.
+    /// Returns the user-specified interface name, or else the first free `ethN`.
     ///
-    /// @param taken receives the name
+    /// @param taken the names in use, to which the result is added
     private static String allocateDeviceName(TaskNetwork.Attachment attachment, Set<String> taken) {
         if (!attachment.device().isEmpty()) {
             taken.add(attachment.device());
@@ -68,6 +68,7 @@ public record TaskPlan(TaskNetwork task, List<TaskEndpoint> endpoints, Optional<
         return DEVICE_PREFIX + number;
     }
 
+    /// Returns whether none of the task's endpoints has an IPv6 address.
     public boolean isIpv4Only() {
         return endpoints.stream()
                 .flatMap(endpoint -> endpoint.addresses().stream())
@@ -75,7 +76,8 @@ public record TaskPlan(TaskNetwork task, List<TaskEndpoint> endpoints, Optional<
                 .allMatch(Inet4Address.class::isInstance);
     }
 
-    /// Whether the task has any access to the outside. Published ports give it to tasks of internal networks, too.
+    /// Returns whether the task has any external connectivity. Published ports give connectivity even to tasks of
+    /// internal networks.
     public boolean hasOutsideAccess() {
         boolean isRoutedByHost = endpoints.stream()
                 .flatMap(endpoint -> endpoint.onLinkSubnets().stream())
@@ -83,14 +85,14 @@ public record TaskPlan(TaskNetwork task, List<TaskEndpoint> endpoints, Optional<
         return task.gateway() || gatewayAddress.isPresent() || !nextHops().isEmpty() || isRoutedByHost;
     }
 
-    /// Whether a running task can change to another network without losing its other connections. Only standalone
-    /// containers join and leave networks.
+    /// Returns whether the desired networks can be applied to the running task without breaking other connections.
+    /// Only standalone containers can join and leave networks.
     public boolean canChangeTo(TaskNetwork desired) {
         return task.isStandalone() && task.taskId().equals(desired.taskId());
     }
 
-    /// The plan for other networks. Unchanged endpoints keep their interfaces, and new ones get the first free
-    /// names.
+    /// Returns the plan for a changed set of networks. Unchanged endpoints keep the interface names, and new
+    /// endpoints get the first free names.
     public TaskPlan withNetworks(
             TaskNetwork desired, Function<String, Optional<HostNetwork>> networks, Optional<Cidr> newGatewayAddress) {
         List<TaskEndpoint> next = new ArrayList<>();
@@ -110,7 +112,7 @@ public record TaskPlan(TaskNetwork task, List<TaskEndpoint> endpoints, Optional<
         return new TaskPlan(desired, next, newGatewayAddress);
     }
 
-    /// The plan without some of its endpoints.
+    /// Returns a copy without the given endpoints and the corresponding attachments.
     public TaskPlan withoutEndpoints(List<TaskEndpoint> removed) {
         Set<String> ids = new HashSet<>();
         removed.forEach(endpoint -> ids.add(endpoint.networkId()));
@@ -122,50 +124,52 @@ public record TaskPlan(TaskNetwork task, List<TaskEndpoint> endpoints, Optional<
                 gatewayAddress);
     }
 
-    /// The name of the task's bridge port in the namespace of each overlay.
+    /// Returns the name of the bridge end of the task's veth pair, which is the same in every overlay's namespace.
     private String overlayPort() {
         String name = PORT_PREFIX + task.taskId();
         return name.substring(0, Math.min(INTERFACE_NAME_LENGTH_MAX, name.length()));
     }
 
-    /// The name of the task's port of the gateway bridge.
+    /// Returns the name of the host end of the task's veth pair to the gateway bridge.
     public String gatewayPort() {
         return InterfaceNames.port(task.taskId(), STANDALONE_GATEWAY_DEVICE);
     }
 
-    /// The name of an endpoint's bridge port. All bridges of this host are in one namespace, so their ports need
-    /// different names.
+    /// Returns the name of the bridge end of an endpoint's veth pair. Host bridges share a namespace, so the name
+    /// there differs for each endpoint.
     public String port(TaskEndpoint endpoint) {
         return endpoint.local().isEmpty() ? overlayPort() : InterfaceNames.port(task.taskId(), endpoint.device());
     }
 
-    /// The names of all bridge ports of the task.
+    /// Returns the names of the bridge ends of all veth pairs that this task may have.
     public Set<String> ports() {
         Set<String> ports = new HashSet<>(Set.of(overlayPort(), gatewayPort()));
         endpoints.forEach(endpoint -> ports.add(port(endpoint)));
         return ports;
     }
 
-    /// The task in a [Deviation].
+    /// Returns the label `task ID`, which identifies this task in a [Deviation].
     public String owner() {
         return "task " + task.taskId();
     }
 
-    /// The name of the task's interface on the gateway bridge.
+    /// Returns the name of the interface inside the task that connects to the gateway bridge.
     public String gatewayDevice() {
         return task.isStandalone()
                 ? STANDALONE_GATEWAY_DEVICE
                 : DEVICE_PREFIX + endpoints(false).size();
     }
 
-    /// The endpoint that is [only for routes][TaskEndpoint#isForRoutes], or all others.
+    /// Returns the endpoint that serves [only the HTTP proxy's routes][TaskEndpoint#isForRoutes] if the argument
+    /// is true, and otherwise all other endpoints.
     public List<TaskEndpoint> endpoints(boolean forRoutes) {
         return endpoints.stream()
                 .filter(endpoint -> endpoint.isForRoutes() == forRoutes)
                 .toList();
     }
 
-    /// The addresses of the task's host name: those in its networks, or else that on the gateway bridge.
+    /// Returns the addresses to which the task's host name resolves: the addresses in the task's networks, or else
+    /// the gateway bridge address.
     public List<Cidr> hostnameAddresses() {
         List<Cidr> inNetworks = endpoints(false).stream()
                 .flatMap(endpoint -> endpoint.addresses().stream())
@@ -173,10 +177,10 @@ public record TaskPlan(TaskNetwork task, List<TaskEndpoint> endpoints, Optional<
         return inNetworks.isEmpty() ? gatewayAddress.stream().toList() : inNetworks;
     }
 
-    /// The next hop of a default route, and the interface that leads to it.
+    /// The gateway and outgoing interface of a default route.
     public record NextHop(InetAddress gateway, String device) {}
 
-    /// The next hops on networks of this host, at most one of each family.
+    /// Returns the task's default gateways on host-local networks, at most 1 per address family.
     public List<NextHop> nextHops() {
         return Stream.of(false, true)
                 .flatMap(ipv6 -> defaultRouteEndpoint(ipv6, endpoints.stream())
@@ -186,7 +190,7 @@ public record TaskPlan(TaskNetwork task, List<TaskEndpoint> endpoints, Optional<
                 .toList();
     }
 
-    /// The endpoint that gets the default route of a family.
+    /// Selects the endpoint for the IPv6 or IPv4 default route, by priority and then by network name.
     private static Optional<TaskEndpoint> defaultRouteEndpoint(boolean ipv6, Stream<TaskEndpoint> endpoints) {
         return endpoints
                 .filter(endpoint -> endpoint.gateway(ipv6).isPresent())
@@ -194,14 +198,15 @@ public record TaskPlan(TaskNetwork task, List<TaskEndpoint> endpoints, Optional<
                         endpoint -> endpoint.local().orElseThrow(), TaskEndpoint.Local.DEFAULT_ROUTE_FIRST));
     }
 
+    /// Returns the task's endpoint in a network, or empty if the task is not attached to the network.
     public Optional<TaskEndpoint> endpointOn(String networkId) {
         return endpoints.stream()
                 .filter(endpoint -> endpoint.networkId().equals(networkId))
                 .findFirst();
     }
 
-    /// The address to which the task's host ports are redirected: that of the interface by which replies leave. It
-    /// is an IPv6 address only if the task has no IPv4 address.
+    /// Returns the address to which the task's host ports are redirected, on the interface through which replies
+    /// leave. The result is IPv6 only if the task has no IPv4 address.
     public Optional<InetAddress> hostPortAddress() {
         return gatewayAddress
                 .map(Cidr::address)
@@ -214,11 +219,13 @@ public record TaskPlan(TaskNetwork task, List<TaskEndpoint> endpoints, Optional<
                         .findFirst());
     }
 
-    /// The endpoint on a bridge of this host by which published ports of a family are reached.
+    /// Returns the endpoint on a host bridge through which the task's published ports are reached over IPv6 or
+    /// IPv4.
     public Optional<TaskEndpoint> outboundBridgeEndpoint(boolean ipv6) {
         return defaultRouteEndpoint(ipv6, endpoints.stream().filter(endpoint -> !endpoint.isOnParent()));
     }
 
+    /// Returns the host ports that must be reserved for this task, without routed ports and unsupported protocols.
     public List<HostPortKey> hostPortKeys() {
         return task.hostPorts().stream()
                 .flatMap(port -> HostPortKey.of(port).stream())

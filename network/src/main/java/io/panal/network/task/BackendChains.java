@@ -12,17 +12,18 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Chooses the order in which backends get new connections, and names the nf_tables chains that apply it.
+/// Determines the round-robin order of a service's backends, and names the nf_tables load-balancing chains.
 ///
-/// Each chain has one counter. If all services with the same number of tasks shared a chain, a client that connects
-/// to two services alternately would always reach the same task of each.
+/// Each chain has a single counter. If all services with the same number of tasks shared a chain, a client that
+/// alternates between two services would always reach the same task of each service.
 public final class BackendChains {
-    /// A prime number, so that ports and addresses with round differences get different chains.
+    /// The number of chains over which services of equal size are spread. The number is prime, so that ports and
+    /// addresses with round differences get different chains.
     private static final int CHAIN_BUCKETS = 61;
 
     private BackendChains() {}
 
-    /// The difference between two lists of backends, whatever their order.
+    /// The backends removed and added between two lists, ignoring order.
     record Difference(Set<InetAddress> removed, List<InetAddress> added) {
         static Difference between(List<InetAddress> before, List<InetAddress> after) {
             Set<InetAddress> known = new HashSet<>(before);
@@ -42,11 +43,11 @@ public final class BackendChains {
         }
     }
 
-    /// Caches differences during one change, because all tasks of a node need the same ones for their different
-    /// orders.
+    /// Caches backend differences during a single update, because all tasks of a node apply the same differences
+    /// to individually ordered lists.
     public static final class DifferenceCache {
-        /// By identity of the lists, because comparing their content would take as long as computing the
-        /// difference.
+        /// The computed differences, keyed by the identity of the old and the new list. Comparing the contents
+        /// would cost as much as computing the difference.
         private final IdentityHashMap<List<InetAddress>, IdentityHashMap<List<InetAddress>, Difference>> cache =
                 new IdentityHashMap<>();
 
@@ -56,16 +57,16 @@ public final class BackendChains {
         }
     }
 
-    /// The order in which backends get connections.
+    /// The assignment of a service's backends to round-robin slots.
     ///
-    /// @param changed slots that differ from the previous order, including removed ones
+    /// @param changed the indexes of the slots that differ from the previous order, including removed slots
     record Order(List<InetAddress> slots, Set<Integer> changed) {}
 
-    /// Changes an order as little as possible: a removed backend is replaced by an added one, or by the
-    /// last one.
+    /// Applies a difference to the backend order with as few slot changes as possible. A freed slot gets an added
+    /// backend, or else the last backend.
     ///
     /// @param before the previous order
-    /// @param seed the seed for the random order of added backends
+    /// @param seed the seed for shuffling the added backends
     static Order updateOrder(List<InetAddress> before, Difference difference, long seed) {
         List<InetAddress> shuffled = new ArrayList<>(difference.added());
         Collections.shuffle(shuffled, new Random(seed));
@@ -94,9 +95,9 @@ public final class BackendChains {
         return new Order(order, changed);
     }
 
-    /// The name of a chain.
+    /// Returns the name of the load-balancing chain for a service.
     ///
-    /// @param kind distinguishes protocols or address families
+    /// @param kind the prefix that distinguishes protocols or address families
     /// @param backends the number of slots
     /// @param service the service's port or address as a number
     public static String chainName(String kind, int backends, int service) {

@@ -12,14 +12,17 @@ import io.panal.kernel.netfilter.Nftables;
 import io.panal.kernel.netlink.Netlink;
 import java.io.IOException;
 
-/// Lets a task send replies back through the node by which a connection arrived. That node's ingress address is in
-/// the last four bytes of its MAC. They are stored in the conntrack entry, and become the mark of all replies;
-/// [ReplyRouting] routes by it.
+/// Marks a task's ingress connections with the entry node, so that replies return through the node where the
+/// connection arrived.
+///
+/// The last four bytes of that node's MAC are the node's ingress address. These bytes are stored in the conntrack
+/// entry and become the packet mark of all replies, which [ReplyRouting] uses.
 final class ConnectionMarks {
     static final TableCheck.Table TABLE = new TableCheck.Table(Nftables.Family.INET, "panal_mesh");
     private static final int MANGLE_PRIORITY = -150;
     private static final int RAW_PRIORITY = -300;
     private static final int SNAT_PRIORITY = 100;
+    /// Records whether this kernel supports the socket lookups that [EntryAddresses] needs.
     private static final boolean HAS_ENTRY_ADDRESSES = EntryAddresses.areSupported();
 
     private ConnectionMarks() {}
@@ -50,10 +53,11 @@ final class ConnectionMarks {
         table.commit(netfilter);
     }
 
-    /// Separates connections through different nodes, which may have the same client address and port. Each
-    /// node has its own conntrack zone, numbered by the last two bytes of its MAC. The empty `nat` chain
-    /// makes the kernel change the source port of a connection whose replies would look like those of
-    /// another one.
+    /// Assigns a conntrack zone to each entry node, numbered by the last two bytes of the node's MAC, because
+    /// connections through different nodes may have the same client address and port.
+    ///
+    /// The empty `nat` chain makes the kernel rewrite the source port if the replies of two connections would be
+    /// indistinguishable.
     private static void addZones(Nftables table) {
         table.chain("zones", "filter", Nftables.Hook.PREROUTING, RAW_PRIORITY);
         table.rule(

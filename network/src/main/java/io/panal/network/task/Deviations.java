@@ -6,23 +6,23 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The differences that a comparison of the wanted with the actual configuration finds. It also decides whether they
-/// are repaired at once.
+/// Collects the differences between the desired and the actual network configuration during a comparison. Also
+/// specifies the depth of the comparison, and whether differences are repaired immediately.
 public final class Deviations implements Closeable {
-    /// Wanted, where `missing` was found.
+    /// The description of the desired state for an object that was found `missing`.
     public static final String PRESENT = "present";
-    /// Wanted, where `down` was found.
+    /// The description of the desired state for an interface that was found `down`.
     public static final String UP = "up";
 
     private static final int SUMMARY_NAMES_MAX = 3;
 
-    /// What a comparison includes.
+    /// The extent of the kernel's configuration that a comparison inspects.
     private enum Depth {
-        /// What orders can change.
+        /// Inspects only the configuration that a new desired state can change.
         ORDERS,
-        /// Also the tables and namespaces where the kernel has notified of a change.
+        /// Inspects, in addition, the tables and namespaces for which the kernel has reported a change.
         CHANGED,
-        /// Everything.
+        /// Inspects the whole configuration, regardless of change notifications.
         ALL
     }
 
@@ -36,38 +36,45 @@ public final class Deviations implements Closeable {
         this.depth = depth;
     }
 
-    /// For new orders: differences are expected, and nobody reports them.
+    /// Creates a collector for applying a new desired state. Differences are expected, so callers repair without
+    /// reporting.
     public static Deviations forUpdate() {
         return new Deviations(true, Depth.ORDERS);
     }
 
-    /// Repairs what other programs have changed.
+    /// Creates a collector for repairing changes by other programs, in the tables and namespaces for which the
+    /// kernel has reported a change.
     public static Deviations forDriftRepair() {
         return new Deviations(true, Depth.CHANGED);
     }
 
-    /// Compares everything.
+    /// Creates a collector for comparing the whole network configuration.
     ///
-    /// @param shouldRepair whether to repair differences
+    /// @param shouldRepair whether to repair the differences
     public static Deviations forFullCheck(boolean shouldRepair) {
         return new Deviations(shouldRepair, Depth.ALL);
     }
 
+    /// Returns whether differences are to be repaired, rather than only reported.
     public boolean shouldRepair() {
         return shouldRepair;
     }
 
+    /// Returns whether the comparison also looks for changes by other programs, rather than only applying a new
+    /// desired state.
     public boolean isDeep() {
         return depth != Depth.ORDERS;
     }
 
+    /// Returns whether the comparison inspects everything, even without a change notification from the kernel.
     public boolean isThorough() {
         return depth == Depth.ALL;
     }
 
-    /// Records a difference.
+    /// Records a difference between the actual and the desired state, ignoring duplicates. The parameters are as
+    /// in [Deviation].
     ///
-    /// @return whether to repair it now
+    /// @return whether the caller should repair the difference now
     public boolean report(String where, String what, String found, String desired) {
         // Two comparisons may find the same difference, for example at the host's interface of
         // the ingress network.
@@ -80,25 +87,26 @@ public final class Deviations implements Closeable {
         return shouldRepair;
     }
 
-    /// Records a difference if a condition is false.
+    /// Records a difference unless the state is correct. The other parameters are as in [Deviation].
     ///
-    /// @return whether to repair it now
+    /// @return whether there is a difference that the caller should repair now
     public boolean reportUnless(boolean isCorrect, String where, String what, String found, String desired) {
         return !isCorrect && report(where, what, found, desired);
     }
 
-    /// Joins names for one difference; of many, only the first few.
+    /// Joins up to three names with commas for a report, and abbreviates the rest as "and N more".
     public static String summary(List<String> names) {
         return names.size() <= SUMMARY_NAMES_MAX
                 ? String.join(", ", names)
                 : "%s and %d more".formatted(String.join(", ", names.subList(0, SUMMARY_NAMES_MAX)), names.size() - SUMMARY_NAMES_MAX);
     }
 
+    /// Returns the differences recorded so far, in order of discovery.
     public List<Deviation> differences() {
         return List.copyOf(differences);
     }
 
-    /// Compares nf_tables tables; open until this object is closed.
+    /// Returns the comparer for nf_tables tables, which stays open until this collector is closed.
     public TableCheck tables() {
         return tables;
     }

@@ -17,14 +17,17 @@ import io.panal.kernel.system.NetworkNamespace;
 import io.panal.network.plan.Cidr;
 import java.io.IOException;
 
-/// A separate local address of a task for each node through which connections arrive.
+/// Gives a task a separate local address for each entry node, the node through which a routing mesh connection
+/// arrives.
 ///
-/// TCP remembers closed connections for a minute. If a client then connects through another node from the same port,
-/// the task may take the new connection for the old one, because the nodes' clocks differ. With separate addresses,
-/// the connections also differ. This works for programs that listen on the wildcard address.
+/// TCP keeps the state of a closed connection for a minute. If a client reconnects from the same port through
+/// another node, the task may mistake the new connection for the old connection, because the nodes' clocks differ.
+/// Separate addresses keep the connections distinct. This works only for programs that listen on the wildcard
+/// address.
 final class EntryAddresses {
     private static final int DNAT_PRIORITY = -100;
-    /// A reserved range (RFC 1112, section 4). The last two bytes are those of the node's ingress address.
+    /// The reserved range (RFC 1112, section 4) of the per-node addresses. The last two bytes come from the entry
+    /// node's ingress address.
     private static final Cidr ADDRESS_RANGE = Cidr.of("247.112.0.0/16");
 
     private EntryAddresses() {}
@@ -47,13 +50,13 @@ final class EntryAddresses {
                                 Expression.newDestination(Expression.FAMILY_IPV4, FIRST))));
     }
 
-    /// Makes all of them local addresses of the task.
+    /// Returns the netlink request that makes the whole range of per-node addresses local to the task.
     static NetlinkMessage localRoute() {
         return Routes.localRoute(ADDRESS_RANGE.address(), ADDRESS_RANGE.prefix());
     }
 
-    /// Whether this kernel can look for sockets in rules (`CONFIG_NFT_SOCKET`, Linux 5.9), tested in a
-    /// temporary namespace.
+    /// Tests in a temporary namespace whether nf_tables rules can look up sockets (`CONFIG_NFT_SOCKET`, Linux
+    /// 5.9).
     static boolean areSupported() {
         try {
             return NetworkNamespace.inTemporary(() -> {

@@ -12,12 +12,12 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// IPv6 addresses that endpoints of the ingress network have in addition to their IPv4 addresses, so that the kernel
-/// can also redirect IPv6 clients to tasks.
+/// Derives an additional IPv6 address, the alias, for each IPv4 endpoint of the ingress network, so that the
+/// kernel can also redirect IPv6 clients to tasks.
 ///
-/// Each node derives them from the IPv4 addresses. The managers and the Engine API do not know them.
+/// Each node computes the aliases locally. Aliases appear neither in the managers' state nor in the Engine API.
 public final class Ipv6Aliases {
-    /// `fd` and the five letters of Panal.
+    /// The unique local range of all aliases: `fd` followed by the ASCII codes of "panal".
     private static final Cidr ALIAS_RANGE = Cidr.of("fd70:616e:616c::/96");
 
     private static final Cidr LINK_LOCAL = Cidr.of("fe80::/64");
@@ -31,9 +31,9 @@ public final class Ipv6Aliases {
         this.areSupported = areSupported;
     }
 
-    /// Tests in a temporary namespace whether this kernel supports what the aliases need.
+    /// Creates an instance after testing, in a temporary namespace, whether the kernel supports IPv6 aliases.
     ///
-    /// @param replyRouting replies to IPv6 clients need [ReplyRouting#HOOK]
+    /// @param replyRouting the kernel's reply routing; replies to IPv6 clients need [ReplyRouting#HOOK]
     public static Ipv6Aliases ofThisKernel(KernelSettings settings, ReplyRouting replyRouting) throws IOException {
         return new Ipv6Aliases(
                 settings, replyRouting == ReplyRouting.HOOK && NetworkNamespace.inTemporary(Ipv6Aliases::canRelayHere));
@@ -48,9 +48,10 @@ public final class Ipv6Aliases {
         }
     }
 
-    /// Adds the aliases' subnets to the ingress network, if this host and that network support IPv6.
+    /// Returns the state with the alias subnets added to the ingress network, if both this host and that network
+    /// support IPv6.
     ///
-    /// @param canHaveIpv6 whether an overlay's MTU is large enough for IPv6
+    /// @param canHaveIpv6 the test whether an overlay's MTU is large enough for IPv6
     public NetworkState withAliases(NetworkState state, Predicate<OverlayNetwork> canHaveIpv6) throws IOException {
         if (!areSupported || !isIpv6Enabled("all") || !isIpv6Enabled("default")) {
             return state;
@@ -72,28 +73,29 @@ public final class Ipv6Aliases {
                 .toList());
     }
 
-    /// Whether the endpoints of an overlay have aliases.
+    /// Returns whether the endpoints of an overlay have IPv6 aliases.
     public static boolean hasAliases(OverlayNetwork overlay) {
         return overlay.subnets().stream()
                 .anyMatch(subnet -> ALIAS_RANGE.contains(Cidr.of(subnet.cidr()).address()));
     }
 
-    /// @param address IPv4
+    /// Returns the IPv6 alias of an IPv4 address, which is embedded in the last four bytes.
     public static InetAddress of(InetAddress address) {
         return ALIAS_RANGE.endingWith(address);
     }
 
-    /// @param address an IPv4 address with its subnet's prefix
+    /// Returns the IPv6 alias of an IPv4 address, with the prefix length increased by 96.
     public static Cidr of(Cidr address) {
         return new Cidr(of(address.address()), ALIAS_RANGE.prefix() + address.prefix());
     }
 
-    /// The next hop to a node: a link-local address, which needs neither a route nor neighbour discovery.
+    /// Returns the IPv6 next hop for a node's IPv4 address. The result is link-local, and needs neither a route
+    /// nor neighbour discovery.
     public static InetAddress linkLocalNextHop(InetAddress node) {
         return LINK_LOCAL.endingWith(node);
     }
 
-    /// The first bytes of all aliases.
+    /// Returns the first 12 bytes, which all IPv6 aliases share.
     static byte[] prefix() {
         return Arrays.copyOf(ALIAS_RANGE.address().getAddress(), ALIAS_RANGE.prefix() / 8);
     }

@@ -26,15 +26,16 @@ import java.nio.channels.SocketChannel;
 import java.util.Arrays;
 import java.util.Optional;
 
-/// Relays IPv6 connections to programs in a task that listen only on IPv4.
+/// Relays IPv6 TCP connections to programs in a task that listen only on IPv4.
 ///
 /// If no IPv6 socket listens on the port, a rule redirects the connection from the task's [alias][Ipv6Aliases] to
-/// this relay. The redirected address contains the original port and the task's IPv4 address.
+/// this relay. The new destination address encodes the original port and the task's IPv4 address.
 final class Ipv6Relay implements Closeable {
     static final TableCheck.Table TABLE = new TableCheck.Table(Nftables.Family.IPV6, "panal_relay");
     private static final Cidr REDIRECT_RANGE = Cidr.of("fd70:616e:616c:1::/64");
     private static final int IPV6_DESTINATION_OFFSET = 24;
-    /// The highest free port is used, because programs and the kernel's ephemeral ports use lower ones.
+    /// The port at which the downward search for a free relay port starts. Programs and ephemeral ports use lower
+    /// numbers.
     private static final int LAST_PORT = 65_535;
 
     private final Acceptor relay;
@@ -43,9 +44,11 @@ final class Ipv6Relay implements Closeable {
         this.relay = relay;
     }
 
-    /// Opens the relay in a task's namespace. Its thread starts outside, because a new carrier would stay inside.
+    /// Starts the relay in a task's namespace. The relay's thread is started outside the namespace, because a new
+    /// carrier thread would stay inside.
     ///
-    /// @param alias the task's own alias; connections to other addresses are rejected, whatever neighbours send
+    /// @param alias the task's IPv6 alias; connections to other addresses are rejected, because neighbours are
+    ///     untrusted
     static Ipv6Relay open(NetworkNamespace here, InetAddress alias) throws IOException {
         ServerSocketChannel listening = here.enter(ServerSocketChannel::open);
         try {
@@ -73,6 +76,7 @@ final class Ipv6Relay implements Closeable {
         }
     }
 
+    /// Returns the IPv4 destination of a redirected client, or empty if the client was not redirected.
     private static Optional<InetSocketAddress> target(SocketChannel client) throws IOException {
         return client.getLocalAddress() instanceof InetSocketAddress redirected
                         && REDIRECT_RANGE.contains(redirected.getAddress())
@@ -80,13 +84,14 @@ final class Ipv6Relay implements Closeable {
                 : Optional.empty();
     }
 
+    /// Extracts the task's IPv4 address and the original port from a redirected IPv6 address.
     private static InetSocketAddress decodeTarget(byte[] redirected) throws IOException {
         return new InetSocketAddress(
                 InetAddress.getByAddress(Arrays.copyOfRange(redirected, 12, 16)),
                 Short.toUnsignedInt(ByteBuffer.wrap(redirected).getShort(8)));
     }
 
-    /// Makes all redirected addresses local addresses of the namespace.
+    /// Returns the netlink request that makes the relay's redirect addresses local to the namespace.
     static NetlinkMessage localRoute() {
         return Routes.localRoute(REDIRECT_RANGE.address(), REDIRECT_RANGE.prefix());
     }
@@ -94,7 +99,9 @@ final class Ipv6Relay implements Closeable {
     void writeTable(Netlink netfilter) throws IOException {
         writeTable(netfilter, relay.port());
     }
-    /// @param relayPort the port of this relay's socket
+    /// Writes the nf_tables table that redirects IPv6 connections without a listener to the relay.
+    ///
+    /// @param relayPort the port on which the relay listens
     static void writeTable(Netlink netfilter, int relayPort) throws IOException {
         Expression[] toAlias = all(
                 isProtocol(Protocol.TCP),

@@ -15,11 +15,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Reads and writes kernel settings below `/proc/sys/net` of the host's namespace.
+/// Reads and writes the sysctls below `/proc/sys/net` in the host's namespace.
 ///
-/// Original values are stored in a file, so that this or a later daemon can restore them.
+/// Original values are saved in a file, so that this or a later daemon can restore the values.
 public final class KernelSettings {
-    /// The seconds for which conntrack keeps the address translation of a silent, half-closed connection.
+    /// The sysctl that sets how many seconds conntrack keeps the NAT entry of an idle, half-closed TCP connection.
     public static final Setting HALF_CLOSED_TIMEOUT =
             new Setting("netfilter/nf_conntrack_tcp_timeout_close_wait", "900");
 
@@ -29,16 +29,18 @@ public final class KernelSettings {
     private final Path originalValuesFile;
     private final Map<String, String> desired = new LinkedHashMap<>();
 
-    /// @param originalValuesFile file for the original values
+    /// Creates an accessor for the host's network sysctls.
+    ///
+    /// @param originalValuesFile the file that saves the values from before any change
     public KernelSettings(NetworkNamespace host, Path originalValuesFile) {
         this.host = host;
         this.originalValuesFile = originalValuesFile;
     }
 
-    /// A setting, such as `ipv4/ip_forward` with `1`.
+    /// A sysctl path below `/proc/sys/net` and a value, such as `ipv4/ip_forward` and `1`.
     public record Setting(String name, String value) {}
 
-    /// Writes settings in the calling thread's namespace. Settings that this kernel lacks are ignored.
+    /// Writes sysctls in the calling thread's network namespace. Skips sysctls that this kernel lacks.
     public static void writeHere(List<Setting> settings) throws IOException {
         for (Setting setting : settings) {
             Path file = ROOT.resolve(setting.name());
@@ -48,19 +50,22 @@ public final class KernelSettings {
         }
     }
 
-    /// Reads a setting of the host; empty if this kernel lacks it.
+    /// Reads a sysctl of the host, or returns empty if this kernel lacks the sysctl.
     public Optional<String> read(String name) throws IOException {
         Path file = ROOT.resolve(name);
         return host.enter(() -> Files.exists(file) ? Optional.of(readValue(file)) : Optional.<String>empty());
     }
 
-    /// Reads a setting's file. `Files.readString` would return only the first digit, because it begins by reading
-    /// one byte, and the kernel ends the file after the first read.
+    /// Reads the value of a sysctl file.
+    ///
+    /// `Files.readString` would return only the first digit: that method begins by reading one byte, and the
+    /// kernel reports end of file after the first read.
     private static String readValue(Path file) throws IOException {
         return String.join("\n", Files.readAllLines(file)).strip();
     }
 
-    /// Writes settings that disappear with their interface, and therefore need not be restored.
+    /// Writes host sysctls without saving the original values. Meant for sysctls that disappear together with an
+    /// interface.
     public void write(List<Setting> settings) throws IOException {
         host.enter(() -> {
             writeHere(settings);
@@ -68,7 +73,7 @@ public final class KernelSettings {
         });
     }
 
-    /// Writes settings, and stores their original values for [#restore].
+    /// Writes host sysctls, and saves the original values for [#restore].
     public void writeRestorably(List<Setting> settings) throws IOException {
         host.enter(() -> {
             for (Setting setting : settings) {
@@ -84,10 +89,10 @@ public final class KernelSettings {
         });
     }
 
-    /// Makes settings of the host match, and remembers them for [#hasChanged]. Settings of missing interfaces are
-    /// ignored.
+    /// Sets host sysctls to the desired values, and registers the sysctls for [#hasChanged]. Skips the sysctls of
+    /// missing interfaces.
     ///
-    /// @param savesOriginals whether to store the original values for [#restore]
+    /// @param savesOriginals whether to save the original values for [#restore]
     public void reconcile(List<Setting> settings, boolean savesOriginals, Deviations findings) throws IOException {
         for (Setting setting : settings) {
             desired.put(setting.name(), setting.value());
@@ -104,7 +109,7 @@ public final class KernelSettings {
         }
     }
 
-    /// The names of the settings that this or an earlier daemon has changed and not restored.
+    /// Returns the names of the sysctls that this or a previous daemon has changed and not restored.
     public Set<String> modifiedNames() throws IOException {
         return Files.exists(originalValuesFile)
                 ? Files.readAllLines(originalValuesFile).stream()
@@ -113,12 +118,12 @@ public final class KernelSettings {
                 : Set.of();
     }
 
-    /// Stops checking settings. Their values remain.
+    /// Excludes sysctls from [#hasChanged], and leaves the current values in place.
     public void stopWatching(List<Setting> settings) {
         settings.forEach(setting -> desired.remove(setting.name()));
     }
 
-    /// Whether another program has changed one of the matched settings.
+    /// Returns whether another program has changed any sysctl that [#reconcile] has set.
     public boolean hasChanged() throws IOException {
         return host.enter(() -> {
             for (Map.Entry<String, String> setting : desired.entrySet()) {
@@ -130,8 +135,8 @@ public final class KernelSettings {
         });
     }
 
-    /// Compares a setting by a single read, because an idle node does this every few seconds. True for a missing
-    /// setting.
+    /// Returns whether a sysctl has the given value or does not exist. Uses a single read, because an idle node
+    /// runs this check every few seconds.
     private static boolean hasValue(String name, String value) throws IOException {
         try (FileInputStream file = new FileInputStream(ROOT.resolve(name).toFile())) {
             byte[] found = new byte[value.length() + 2];
@@ -144,7 +149,7 @@ public final class KernelSettings {
         }
     }
 
-    /// Restores the original values of all settings whose names begin with a prefix.
+    /// Restores the original values of all changed sysctls whose names begin with the prefix.
     public void restore(String prefix) throws IOException {
         desired.keySet().removeIf(name -> name.startsWith(prefix));
         if (!Files.exists(originalValuesFile)) {

@@ -10,17 +10,19 @@ import io.panal.kernel.system.KernelException;
 import io.panal.kernel.system.NetworkNamespace;
 import java.io.IOException;
 
-/// How a task's replies reach the node through which the connection arrived. [ConnectionMarks] gives them a mark,
-/// which is the last four bytes of that node's MAC.
+/// The mechanism that sends a task's replies back to the node through which the connection arrived.
+/// [ConnectionMarks] marks the replies with the last four bytes of that node's MAC.
 public enum ReplyRouting {
-    /// A rule copies the mark into the destination MAC. This needs nf_tables' egress hook (Linux 5.16).
+    /// Copies the packet mark into the destination MAC with a rule. Requires the nf_tables egress hook (Linux
+    /// 5.16).
     HOOK,
-    /// Each task has a routing rule and a route for each node.
+    /// Uses a policy routing rule and a route for each node in every task. The fallback for kernels without the
+    /// egress hook.
     ROUTES;
 
     static final TableCheck.Table TABLE_ID = new TableCheck.Table(Nftables.Family.NETDEV, "panal_mesh");
 
-    /// Tests in a temporary namespace what this kernel supports.
+    /// Returns the best mechanism that this kernel supports, as tested in a temporary namespace.
     public static ReplyRouting ofThisKernel() throws IOException {
         return NetworkNamespace.inTemporary(() -> {
             try (Netlink netfilter = Netlink.netfilterHere()) {
@@ -32,8 +34,8 @@ public enum ReplyRouting {
         });
     }
 
-    /// Adds the rule that copies the mark into the last four bytes of the destination MAC, for packets that
-    /// leave by an interface.
+    /// Adds the egress rule to an interface that copies the packet mark into the last four bytes of the
+    /// destination MAC.
     static void addHook(Netlink netfilter, String device) throws IOException {
         Nftables table = new Nftables(TABLE_ID.family(), TABLE_ID.name()).recreateTable();
         table.egressChain("leaving", device);

@@ -28,18 +28,19 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/// The nf_tables table `inet panal_services` in a task's namespace: it redirects the first packet of each
-/// connection from a virtual address (VIP) to one of the service's tasks.
+/// Load-balances a task's connections to services, through the nf_tables table `inet panal_services` in the task's
+/// namespace. The first packet of each connection is redirected from the virtual IP (VIP) to a backend task.
 ///
-/// Replies come directly from that task, because only this namespace knows the translation. The rules are fixed;
-/// services are elements of maps. Start at [#reconcile].
+/// Replies come directly from the backend, because the translation exists only in this namespace. The rules are
+/// fixed, and services are map elements. Start at [#reconcile].
 public final class ServiceTable {
     private static final byte ICMP = 1;
     private static final byte ICMP_UNREACHABLE = 3;
     private static final byte RST_ACK = 0x14;
 
     private static final String TABLE = "panal_services";
-    /// From this number of tasks on, a chain has unused slots.
+    /// The number of backends from which a chain's slot count is rounded up to a power of two, leaving unused
+    /// slots.
     private static final int LARGE_SERVICE_BACKENDS_MIN = 65;
 
     public static final TableCheck.Table TABLE_ID = new TableCheck.Table(Nftables.Family.INET, TABLE);
@@ -47,24 +48,31 @@ public final class ServiceTable {
 
     private final Netlink netlink;
     private final long seed;
-    /// The existing chains, with the number of addresses that use each.
+    /// The number of VIPs that use each existing load-balancing chain, by chain name.
     private final Map<String, Integer> chainReferenceCounts = new HashMap<>();
-    /// The tasks behind each address, in the order in which they get connections. The order survives a
-    /// rewrite of the table.
+    /// The backends of each VIP in round-robin order. The order survives a rewrite of the table.
     private final Map<InetAddress, List<InetAddress>> backendOrderByVip = new HashMap<>();
     private List<ServiceBackends> writtenBackends = List.of();
     private boolean isWritten;
+    /// Records whether the kernel may already have a version of this table.
     private boolean mayExist;
 
-    /// @param seed different for each task, so that new tasks begin with different backends
-    /// @param mayExist whether the kernel may have a table of an earlier daemon
+    /// Creates a handle for a task's table, without changing the kernel.
+    ///
+    /// @param seed a value that differs per task, so that new tasks start with different backends
+    /// @param mayExist whether the kernel may have a previous daemon's table
     public ServiceTable(Netlink netlink, long seed, boolean mayExist) {
         this.mayExist = mayExist;
         this.netlink = netlink;
         this.seed = seed;
     }
 
-    /// The differences between IPv4 and IPv6.
+    /// The nf_tables parameters that differ between IPv4 and IPv6.
+    ///
+    /// @param digit the suffix of set and map names
+    /// @param number the netfilter family constant
+    /// @param offset the offset of the destination address in the IP header
+    /// @param bytes the length of an address
     private record IpFamily(String digit, int number, int offset, int bytes, Nftables.Type type, Field field) {
         static final IpFamily IPV4 =
                 new IpFamily("4", Expression.FAMILY_IPV4, 16, 4, Nftables.Type.ADDRESS4, Field.DESTINATION4);
@@ -75,7 +83,8 @@ public final class ServiceTable {
             return address instanceof Inet4Address ? IPV4 : IPV6;
         }
 
-        /// Loads the destination address. The next part of a key goes to the register [#nextRegister].
+        /// Returns the expression that loads a packet's destination address. The next part of a key belongs in
+        /// the register [#nextRegister].
         Expression loadDestination() {
             return Expression.load(Expression.Base.NETWORK, offset, bytes, FIRST);
         }
@@ -85,11 +94,11 @@ public final class ServiceTable {
         }
     }
 
-    /// Makes the table match in one transaction.
+    /// Updates the VIPs and backends in the task's table in a single transaction.
     ///
-    /// @param desired versions for the networks of the task; an address without tasks rejects connections
-    /// @param differences shared by all tasks of this node
-    /// @return the addresses that lead to a task now and did not before
+    /// @param desired a snapshot for each of the task's networks; a VIP without backends rejects connections
+    /// @param differences the cache shared by all tasks of this node
+    /// @return the VIPs that now have a backend and previously had none
     public Set<InetAddress> reconcile(List<ServiceBackends> desired, BackendChains.DifferenceCache differences)
             throws IOException {
         if (!isWritten
@@ -138,7 +147,7 @@ public final class ServiceTable {
             change.commit(netlink);
             isCommitted = true;
         } finally {
-            // After a failure, the next match writes the whole table.
+            // After a failure, the next call rewrites the whole table.
             isWritten = isCommitted;
             mayExist = true;
             writtenBackends = isCommitted ? desired : List.of();
@@ -155,7 +164,8 @@ public final class ServiceTable {
         return differences.between(old.get(), now.get()).isEmpty();
     }
 
-    /// The difference between the kernel's table and what this object wrote last.
+    /// Describes how the kernel's table differs from the last written content, or returns empty if there is no
+    /// difference.
     public Optional<String> difference(TableCheck check) throws IOException {
         List<ServiceBackends> services = writtenBackends;
         return isWritten
@@ -166,14 +176,14 @@ public final class ServiceTable {
                 })
                 : Optional.empty();
     }
-    /// Makes the next match write the whole table.
+    /// Discards the cached table state, so that the next [#reconcile] rewrites the whole table.
     public void invalidate() {
         isWritten = false;
         mayExist = true;
         writtenBackends = List.of();
     }
 
-    /// Updates the set of addresses without tasks, which reject connections.
+    /// Adds a VIP to, or removes a VIP from, the set of VIPs that have no backends and reject connections.
     private static void updateEmpty(Nftables change, InetAddress address, boolean before, boolean now) {
         String set = "empty" + IpFamily.of(address).digit();
         if (before && !now) {
@@ -183,7 +193,8 @@ public final class ServiceTable {
         }
     }
 
-    /// Updates an address's slots. One task more or less of a thousand changes only one or two elements.
+    /// Updates the map elements that assign a VIP's slots to backends. Adding or removing a task changes at most
+    /// two elements, even among a thousand tasks.
     private void updateBackends(
             Nftables change, InetAddress address, List<InetAddress> before, BackendChains.Order next) {
         IpFamily kind = IpFamily.of(address);
@@ -205,7 +216,7 @@ public final class ServiceTable {
         change.add("backend" + kind.digit(), added);
     }
 
-    /// Maps an address to the chain for its number of tasks.
+    /// Points a VIP to the load-balancing chain for the new number of backends, creating the chain if needed.
     private void updateService(Nftables change, InetAddress address, int before, int after) {
         IpFamily kind = IpFamily.of(address);
         Optional<String> previous = chainName(address, before);
@@ -235,11 +246,11 @@ public final class ServiceTable {
         }
     }
 
-    /// The number of slots that each rule of a chain chooses from.
+    /// Returns, for each rule of a load-balancing chain, the number of slots from which the rule selects.
     ///
-    /// With few tasks, each has a slot, and they get connections in turn. Many tasks share the chain for
-    /// the next power of two, so that one more task needs no new rules. If a rule chooses an unused slot,
-    /// the next rule chooses again; the last rule chooses only from slots that are always used.
+    /// A small service has a slot per task, used round-robin. Large services share the chain for the next power of
+    /// two, so that an additional task needs no new rules. If a rule selects an unused slot, the next rule selects
+    /// again, and the last rule selects only from slots that are always used.
     private static List<Integer> slotCountsPerRule(int backends) {
         int slots = slotCount(backends);
         return backends < LARGE_SERVICE_BACKENDS_MIN ? List.of(slots) : List.of(slots, slots, slots, slots / 2 + 1);
@@ -260,11 +271,12 @@ public final class ServiceTable {
                         BackendChains.chainName("of" + IpFamily.of(address).digit(), slotCount(backends), address.hashCode()));
     }
 
-    /// The chain that always chooses slot 0.
+    /// Returns the name of the fallback chain, which always selects the backend in slot 0.
     private static String fallbackChainName(IpFamily kind) {
         return "first" + kind.digit();
     }
 
+    /// Returns the rule that distributes connections round-robin over a VIP's slots by DNAT.
     private static Expression[] balance(IpFamily kind, int backends) {
         // The family is known by then, but without it `nft` does not list the destination as an address.
         return all(
@@ -293,7 +305,7 @@ public final class ServiceTable {
         }
     }
 
-    /// Redirects DNS queries to 127.0.0.11 to the resolver's sockets.
+    /// Writes the table that redirects a task's DNS queries from 127.0.0.11:53 to the resolver's sockets.
     static void redirectDns(Netlink netlink, Resolver.Sockets sockets) throws IOException {
         Nftables table = new Nftables(DNS_TABLE.family(), DNS_TABLE.name()).recreateTable();
         table.chain("querying", "nat", Nftables.Hook.OUTPUT, -101);
@@ -321,8 +333,8 @@ public final class ServiceTable {
         table.commit(netlink);
     }
 
-    /// While the daemon restarts, the kernel refuses queries, and a lookup would fail at once. A client that gets
-    /// no answer asks again.
+    /// Adds rules that drop the ICMP errors and TCP resets with which the kernel rejects DNS queries during a
+    /// daemon restart. A rejected lookup would fail immediately, whereas a client without a response retries.
     private static void dropRefusals(Nftables table, byte[] resolver) {
         table.chain("refusing", "filter", Nftables.Hook.OUTPUT, 0);
         Expression[] fromResolver =
@@ -332,7 +344,7 @@ public final class ServiceTable {
                 Expression.equal(FIRST, new byte[] {ICMP}),
                 Expression.load(Expression.Base.TRANSPORT, 0, 1, FIRST),
                 Expression.equal(FIRST, new byte[] {ICMP_UNREACHABLE}));
-        // Only the reset that answers a SYN has the sequence number 0 (RFC 9293, 3.10.7.1).
+        // Only a reset sent in response to a SYN has the sequence number 0 (RFC 9293, 3.10.7.1).
         Expression[] isReset = group(
                 Expression.load(Expression.Base.TRANSPORT, 13, 1, FIRST),
                 Expression.equal(FIRST, new byte[] {RST_ACK}),

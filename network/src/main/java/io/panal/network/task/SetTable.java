@@ -12,22 +12,29 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/// An nf_tables table whose rules are fixed, and whose sets change. A new daemon replaces it in one transaction.
+/// Maintains an nf_tables table with fixed rules and changing set elements. A restarted daemon replaces the table
+/// in a single transaction.
 public final class SetTable {
     private final Netlink netfilter;
     private final TableCheck.Table table;
     private final Consumer<Nftables> rules;
     private final TableWatch watch;
+    /// The elements last written to the kernel; empty if the whole table must be rewritten.
     private Optional<Set<Member>> written = Optional.empty();
 
-    /// @param key the key in hexadecimal digits
+    /// An element of a named nf_tables set.
+    ///
+    /// @param key the element's key in hexadecimal
     public record Member(String set, String key) {
+        /// Creates a set element whose key is the concatenation of the given fields.
         public static Member of(String set, byte[]... parts) {
             return new Member(set, HexFormat.of().formatHex(Nftables.concatenate(parts)));
         }
     }
 
-    /// @param rules adds the sets, chains and rules to an empty table
+    /// Creates a handle for a table, without changing the kernel.
+    ///
+    /// @param rules the callback that adds the sets, chains and rules to an empty table
     public SetTable(Netlink netfilter, TableCheck.Table table, Consumer<Nftables> rules) throws IOException {
         this.netfilter = netfilter;
         this.table = table;
@@ -35,12 +42,15 @@ public final class SetTable {
         watch = new TableWatch(netfilter, false);
     }
 
-    /// Whether another program has changed a table of the namespace since the last comparison.
+    /// Returns whether another program has changed any table of the namespace since the last comparison.
     public boolean hasChanged() throws IOException {
         return written.isPresent() && watch.hasChanged();
     }
 
-    /// @param where the table's owner, for findings
+    /// Updates the sets to the desired elements, and rewrites the whole table if another program has changed the
+    /// table.
+    ///
+    /// @param where the table's owner, for deviation reports
     public void reconcile(Set<Member> desired, String where, Deviations findings) throws IOException {
         if (written.isPresent() && findings.isDeep() && (hasChanged() || findings.isThorough())) {
             Set<Member> last = written.get();
@@ -79,6 +89,7 @@ public final class SetTable {
         change.commit(into);
     }
 
+    /// Returns the keys of the elements that are in `all` but not in `except`, by set name.
     private static Map<String, List<byte[]>> keys(Set<Member> all, Set<Member> except) {
         return all.stream()
                 .filter(member -> !except.contains(member))
@@ -87,7 +98,7 @@ public final class SetTable {
                         Collectors.mapping(member -> HexFormat.of().parseHex(member.key()), Collectors.toList())));
     }
 
-    /// Removes the table, whoever has written it.
+    /// Deletes the table from the kernel, even if this daemon did not write the table.
     public void remove() throws IOException {
         written = Optional.empty();
         if (TableContent.read(netfilter, table.family(), table.name()).isPresent()) {

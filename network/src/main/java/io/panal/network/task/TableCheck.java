@@ -9,32 +9,35 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.util.Optional;
 
-/// Compares nf_tables tables with what this daemon would write now.
+/// Compares an nf_tables table in the kernel with the content that this daemon would write.
 ///
-/// It writes the wanted table into an empty namespace and reads it back, because only the kernel knows how it stores
-/// rules. Open sockets keep that namespace.
+/// The desired table is written into a scratch namespace and read back, because the stored form of rules depends
+/// on the kernel. An open socket keeps that namespace alive.
 public final class TableCheck implements Closeable {
-    /// What a table should contain, in a `Deviation`.
+    /// The description of a table's desired state in a `Deviation`.
     public static final String AS_WRITTEN = "as this node writes it";
 
     private static final int DUMMY_INTERFACE_MTU = 1500;
 
     private Optional<Netlink> scratchSocket = Optional.empty();
-    /// Identifies a table.
+    /// Identifies an nf_tables table by family and name.
     public record Table(Nftables.Family family, String name) {
-        /// The table's name for users.
+        /// Returns the table's description for users, such as `nftables table inet panal`.
         public String displayName() {
             return "nftables table " + family.nftName() + " " + name;
         }
     }
 
-    /// Writes a whole table.
+    /// A callback that writes the complete desired content of an nf_tables table.
     @FunctionalInterface
     public interface Writer {
+        /// Writes the whole table into the namespace of the given socket.
         void write(Netlink netfilter) throws IOException;
     }
 
-    /// @return describes the difference; empty if there is none
+    /// Compares a table in the kernel with the table that `writer` produces.
+    ///
+    /// @return a description of the differences; empty if there are none
     public Optional<String> difference(Netlink netfilter, Table table, Writer writer) throws IOException {
         Optional<TableContent> real = TableContent.read(netfilter, table.family(), table.name());
         if (real.isEmpty()) {

@@ -4,14 +4,16 @@ import io.panal.kernel.netfilter.Nftables;
 import io.panal.kernel.netlink.Netlink;
 import java.io.IOException;
 
-/// Notices when other programs change the nf_tables of a namespace: the kernel counts all changes, and [Netlink]
-/// counts this daemon's.
+/// Detects nf_tables changes by other programs in a namespace. Compares the kernel's generation counter, which
+/// counts all transactions, with this daemon's transaction count in [Netlink].
 public final class TableWatch {
     private final Netlink netfilter;
     private int lastGeneration;
     private int lastOwnBatchCount;
     private boolean hasChanged;
-    /// @param hasChanged whether the tables may have been changed before
+    /// Starts watching from the kernel's current nf_tables generation.
+    ///
+    /// @param hasChanged whether to assume that the tables have already been changed
     public TableWatch(Netlink netfilter, boolean hasChanged) throws IOException {
         this.netfilter = netfilter;
         this.hasChanged = hasChanged;
@@ -19,7 +21,7 @@ public final class TableWatch {
         lastGeneration = Nftables.generation(netfilter);
     }
 
-    /// Whether another program has changed a table since the last [#reset].
+    /// Returns whether another program has changed an nf_tables table since the last [#reset].
     public boolean hasChanged() throws IOException {
         int now = Nftables.generation(netfilter);
         int ownBatches = netfilter.batches();
@@ -29,7 +31,7 @@ public final class TableWatch {
         return hasChanged;
     }
 
-    /// Notes that the tables have been compared.
+    /// Clears the change flag, after the tables have been compared.
     public void reset() {
         hasChanged = false;
     }

@@ -30,13 +30,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// The network namespace of a task. Start at [#create].
+/// Creates, configures and repairs a task's network namespace, and holds the daemon's sockets inside the
+/// namespace. Start at [#create].
 public final class TaskNamespace implements Closeable {
     private static final int LOOPBACK_INDEX = 1;
     private static final int IPV6_HOST_PREFIX_LENGTH = 128;
+    /// The number of the routing table for marked replies to ingress connections.
     private static final int MARKED_TABLE = 100;
     static final String INGRESS_DEVICE = "eth0";
-    /// Value of `addr_gen_mode` that disables link-local addresses.
+    /// The value of the sysctl `addr_gen_mode` that disables IPv6 link-local addresses.
     private static final String NO_LINK_LOCAL = "1";
 
     private final NetworkNamespace namespace;
@@ -44,13 +46,17 @@ public final class TaskNamespace implements Closeable {
     private final Resolver.Sockets resolverSockets;
     private final KernelNotifications notifications;
     private final TableWatch tables;
+    /// The ingress addresses of the nodes for which a reply route has been added.
     private final Set<InetAddress> entryNodes = new HashSet<>();
     private final Set<Cidr> addedSubnets = new HashSet<>();
     private boolean haveLinksChanged;
-    /// Present if the task has an [IPv6 alias][Ipv6Aliases].
+    /// The relay from IPv6 clients to IPv4 listeners; present if the task has an [IPv6 alias][Ipv6Aliases].
     private Optional<Ipv6Relay> relay = Optional.empty();
 
-    /// @param isAdopted whether an earlier daemon has created the namespace
+    /// Wraps a namespace and the sockets opened there.
+    ///
+    /// @param isAdopted whether a previous daemon created the namespace, which the next drift check must then
+    ///     compare
     private TaskNamespace(NetworkNamespace namespace, Sockets sockets, boolean isAdopted) throws IOException {
         this.namespace = namespace;
         this.netfilter = sockets.netfilter();
@@ -62,26 +68,27 @@ public final class TaskNamespace implements Closeable {
 
     /// The default routes of a task.
     ///
-    /// @param nextHops the next hops, at most one of each family
-    /// @param isMarked whether they lead over the ingress network, where [ConnectionMarks] mark replies
-    /// @param replyRouting the routing for marked replies
+    /// @param nextHops the gateways, at most 1 per address family
+    /// @param isMarked whether the routes use the ingress network, where [ConnectionMarks] marks replies
+    /// @param replyRouting the mechanism that routes marked replies
     public record OutboundRoutes(
             List<TaskPlan.NextHop> nextHops, boolean isMarked, ReplyRouting replyRouting, Optional<Ipv6Alias> alias) {}
-    /// The [alias][Ipv6Aliases] of the address that published ports lead to.
+    /// The [IPv6 alias][Ipv6Aliases] of the task address to which published ports are redirected.
     ///
-    /// @param hop next hop to IPv6 clients
+    /// @param hop the next hop towards IPv6 clients
     public record Ipv6Alias(InetAddress address, TaskPlan.NextHop hop) {}
 
+    /// The netlink and DNS sockets that are opened inside the task's namespace.
     private record Sockets(
             Netlink route, Netlink netfilter, KernelNotifications notifications, Resolver.Sockets resolver) {
-        /// Opens all sockets or none, because an open socket would keep the namespace.
+        /// Opens the sockets in the calling thread's namespace. On failure closes all sockets, because an open
+        /// socket would keep the namespace alive.
         static Sockets openHere() throws IOException {
             Deque<Closeable> opened = new ArrayDeque<>();
             try {
                 Netlink route = Netlink.routeHere();
                 opened.push(route);
-                // While `lo` is down, a socket bound to 127.0.0.11
-                // would answer from another address.
+                // While `lo` is down, a socket bound to 127.0.0.11 would respond from another address.
                 route.send(Links.up(LOOPBACK_INDEX));
                 Netlink netfilter = Netlink.netfilterHere();
                 opened.push(netfilter);
@@ -99,7 +106,8 @@ public final class TaskNamespace implements Closeable {
         }
     }
 
-    /// Creates a namespace, connects it to the task's networks, and configures it.
+    /// Creates a network namespace at `path`, connects the task's networks, and configures addresses, routes,
+    /// sysctls and DNS redirection. Removes the namespace if the configuration fails.
     public static TaskNamespace create(
             Path path, TaskPlan plan, Connection connection, Optional<OutboundRoutes> outbound) throws IOException {
         Optional<Ipv6Alias> alias = outbound.flatMap(OutboundRoutes::alias);
@@ -118,8 +126,8 @@ public final class TaskNamespace implements Closeable {
                     // connections remain there for two
                     // minutes, which makes it slow.
                     new KernelSettings.Setting("netfilter/nf_conntrack_tcp_timeout_time_wait", "10"),
-                    // A client that has closed its sending side may wait long for its answer. After the usual minute
-                    // or two the kernel would forget the virtual address of that connection.
+                    // A half-closed client may wait long for the response. With the default timeout of a minute or
+                    // two, conntrack would drop the connection's VIP translation.
                     KernelSettings.HALF_CLOSED_TIMEOUT,
                     new KernelSettings.Setting("netfilter/nf_conntrack_tcp_timeout_fin_wait", "900"),
                     new KernelSettings.Setting("ipv4/ip_unprivileged_port_start", "0"),
@@ -152,13 +160,14 @@ public final class TaskNamespace implements Closeable {
         }
     }
 
-    /// Connects a namespace to the task's networks.
+    /// A callback that creates a task's network interfaces in a namespace.
     @FunctionalInterface
     public interface Connection {
+        /// Creates the interfaces that connect the given namespace to the task's networks.
         void connect(OpenDescriptor namespace) throws IOException;
     }
 
-    /// Opens a namespace that an earlier daemon has created.
+    /// Opens a namespace that a previous daemon created, and redirects the task's DNS queries to this daemon.
     public static TaskNamespace adopt(Path path) throws IOException {
         NetworkNamespace namespace = new NetworkNamespace(path);
         Sockets sockets = namespace.enter(Sockets::openHere);
@@ -176,7 +185,7 @@ public final class TaskNamespace implements Closeable {
         }
     }
 
-    /// Connects a running task to further networks. Existing interfaces are not changed.
+    /// Connects a running task to additional networks, without changing existing interfaces.
     public void reconnect(TaskPlan plan, Connection connection, Optional<OutboundRoutes> outbound) throws IOException {
         try (Netlink route = Netlink.route(namespace);
                 OpenDescriptor here = namespace.open()) {
@@ -190,10 +199,10 @@ public final class TaskNamespace implements Closeable {
         }
     }
 
-    /// Configures the task's IPv6 alias, unless this daemon has already done so.
+    /// Configures the address, routes and relay of the task's IPv6 alias, unless this daemon has already done so.
     ///
-    /// @param wereReenabled whether the aliases were missing for a while; the kernel then has forgotten the
-    ///     routes
+    /// @param wereReenabled whether aliases are enabled again after an interruption, in which the kernel dropped
+    ///     the routes
     public void configureAlias(OutboundRoutes routes, boolean wereReenabled) throws IOException {
         boolean wasConfigured = relay.isPresent();
         if (routes.alias().isEmpty() || (wasConfigured && !wereReenabled)) {
@@ -230,7 +239,8 @@ public final class TaskNamespace implements Closeable {
         });
     }
 
-    /// Disables IPv6 in a task whose networks have none, as Docker does, unless it has an IPv6 alias.
+    /// Returns the sysctls that enable or disable IPv6 in a task. As in Docker, IPv6 is disabled if no network has
+    /// IPv6, unless the task has an IPv6 alias.
     private static List<KernelSettings.Setting> ipv6Sysctls(TaskPlan plan, boolean hasAlias) {
         String off = plan.isIpv4Only() && !hasAlias ? "1" : "0";
         KernelSettings.Setting setting = new KernelSettings.Setting("ipv6/conf/default/disable_ipv6", off);
@@ -239,8 +249,11 @@ public final class TaskNamespace implements Closeable {
                 : List.of(setting);
     }
 
-    /// The requests that configure an alias. Its address is on `lo`, because the kernel would announce an address
-    /// of another interface to all neighbours. The next hop gets a permanent neighbour entry.
+    /// Returns the netlink requests that configure a task's IPv6 alias, including a permanent neighbour entry for
+    /// the next hop.
+    ///
+    /// The address is assigned to `lo`, because on any other interface the kernel would announce the address to
+    /// all neighbours.
     private static List<NetlinkMessage> aliasRequests(Netlink route, Ipv6Alias alias, boolean isMarked)
             throws IOException {
         int index = Links.require(route, alias.hop().device()).index();
@@ -257,16 +270,17 @@ public final class TaskNamespace implements Closeable {
         return messages;
     }
 
-    /// The sockets that receive the task's DNS queries.
+    /// Returns the sockets that receive the task's DNS queries.
     public Resolver.Sockets resolverSockets() {
         return resolverSockets;
     }
 
+    /// Returns the handle through which a thread can enter the task's network namespace.
     public NetworkNamespace namespace() {
         return namespace;
     }
 
-    /// A socket for nf_tables and conntrack in the namespace.
+    /// Returns the netlink socket for nf_tables and conntrack in this namespace.
     public Netlink netfilter() {
         return netfilter;
     }
@@ -312,19 +326,19 @@ public final class TaskNamespace implements Closeable {
         route.send(messages);
     }
 
-    /// Whether any program has changed something in the namespace since the last match.
+    /// Returns whether any program has changed the namespace's interfaces or nf_tables since the last
+    /// reconciliation.
     public boolean hasChanged() throws IOException {
         haveLinksChanged |= notifications.hasChanged();
         boolean haveTablesChanged = tables.hasChanged();
         return haveLinksChanged || haveTablesChanged;
     }
 
-    /// Makes interfaces and tables match, except the table of services.
+    /// Reconciles the namespace's interfaces and nf_tables tables, except the service table, with the plan.
     ///
-    /// A task may have the right to change its own routes, so routes are repaired only together with an
-    /// interface.
+    /// A task may be allowed to change routes, so routes are repaired only together with an interface.
     ///
-    /// @return whether the tables were compared; the caller then also compares the table of services
+    /// @return whether the tables were compared; the caller must then compare the service table too
     public boolean reconcile(TaskPlan plan, Optional<OutboundRoutes> outbound, Deviations findings) throws IOException {
         if (!hasChanged() && !findings.isThorough()) {
             return false;
@@ -387,6 +401,7 @@ public final class TaskNamespace implements Closeable {
         return "up with " + addresses.stream().map(Cidr::toString).collect(Collectors.joining(", "));
     }
 
+    /// Returns a description if an interface is down or lacks a desired address.
     private static Optional<String> findInterfaceProblem(Links.Link link, List<Cidr> addresses, List<Routes.LinkAddress> existing) {
         if (!link.up()) {
             return Optional.of("down");
@@ -408,10 +423,10 @@ public final class TaskNamespace implements Closeable {
         return devices;
     }
 
-    /// Makes the routes of [ReplyRouting#ROUTES] match: one for each node, in a table whose number is the
-    /// node's mark.
+    /// Maintains the reply routes of [ReplyRouting#ROUTES]: a default route per node, in a routing table numbered
+    /// by the node's packet mark.
     ///
-    /// @param desired ingress addresses of all nodes. Addresses of other endpoints are harmless
+    /// @param desired the ingress addresses of all nodes; addresses of other endpoints are harmless
     public void reconcileReplyRoutes(Set<InetAddress> desired) throws IOException {
         Set<InetAddress> removed = new HashSet<>(entryNodes);
         removed.removeAll(desired);
@@ -434,7 +449,7 @@ public final class TaskNamespace implements Closeable {
         entryNodes.removeAll(removed);
     }
 
-    /// Adds routes to the IPv4 subnets of an endpoint's network. Safe to repeat.
+    /// Adds on-link routes to the other IPv4 subnets of an endpoint's network. Idempotent.
     public void addSubnets(TaskEndpoint endpoint, List<Cidr> subnets) throws IOException {
         InetAddress source = endpoint.address().address();
         for (Cidr subnet : subnets) {
@@ -448,14 +463,14 @@ public final class TaskNamespace implements Closeable {
         }
     }
 
-    /// The mark of a node: its address as a number in the machine's byte order.
+    /// Returns the packet mark for an entry node: the node's ingress address as an integer in native byte order.
     private static int markOf(InetAddress entry) {
         return ByteBuffer.wrap(entry.getAddress())
                 .order(ByteOrder.nativeOrder())
                 .getInt();
     }
 
-    /// Removes the namespace. The caller removes its veth pairs.
+    /// Closes the sockets and deletes the namespace. The caller removes the veth pairs.
     void remove() throws IOException {
         close();
         namespace.remove();

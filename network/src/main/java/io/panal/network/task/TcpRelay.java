@@ -10,20 +10,25 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.util.Optional;
 
-/// Accepts TCP connections in a namespace, and relays their bytes to another address there.
+/// A userspace TCP proxy that accepts connections in a network namespace, and relays the bytes to another address
+/// in that namespace.
 public final class TcpRelay {
-    /// For all ports and tasks together, and larger than other budgets, because it limits the services' own clients.
+    /// The memory budget for the relayed connections of all ports and tasks. Larger than other budgets, because
+    /// this budget limits the clients of users' services.
     private static final Budget CONNECTION_BUDGET = Budget.ofMemory("relayed connections", 4, Acceptor.RELAY_BYTES);
 
     private TcpRelay() {}
 
-    /// Chooses the address that a client is relayed to; empty closes the connection.
+    /// Selects the destination for each connection that the relay accepts.
     @FunctionalInterface
     public interface TargetSelector {
+        /// Returns the address to which a client is relayed, or empty to close the connection.
         Optional<InetSocketAddress> select(SocketChannel client) throws IOException;
     }
 
-    /// @param listening bound in `namespace`; the result closes it
+    /// Starts accepting and relaying connections.
+    ///
+    /// @param listening a socket bound in `namespace`, closed together with the returned acceptor
     public static Acceptor start(ServerSocketChannel listening, NetworkNamespace namespace, TargetSelector target) {
         return Acceptor.start(listening, CONNECTION_BUDGET, (client, share) -> {
             // Only this process can notice that the client's host has failed.

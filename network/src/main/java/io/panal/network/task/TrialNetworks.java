@@ -18,9 +18,10 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Stands in for the overlays of services that try a backup: a bridge for each, in a namespace without a way out.
+/// Provides substitutes for overlay networks while services are test-run on a restored backup. Each overlay
+/// becomes a bridge in an isolated namespace.
 ///
-/// Only descriptors and containers hold the namespaces, so a killed daemon leaves no mount behind.
+/// Only file descriptors and containers keep the namespaces alive, so a killed daemon leaves no mount behind.
 public final class TrialNetworks implements Closeable {
     private static final int MTU = 1500;
     private static final int SUBNET_PREFIX_LENGTH = 24;
@@ -28,17 +29,21 @@ public final class TrialNetworks implements Closeable {
 
     private final List<Assignment> services;
     private final List<Id<Network>> networks;
+    /// The open namespaces: first the namespace with the bridges, then a namespace per attached service.
     private final List<OpenDescriptor> namespaces = new ArrayList<>();
 
+    /// Plans a substitute for each network of the given services, without changing the kernel.
     public TrialNetworks(List<Assignment> services) {
         this.services = List.copyOf(services);
         networks =
                 services.stream().flatMap(TrialNetworks::networksOf).distinct().toList();
     }
 
-    /// Makes the namespace of one of the services.
+    /// Creates a network namespace for a service of the backup trial, connected to the service's substitute
+    /// networks.
     ///
-    /// @return its path
+    /// @return the path of the namespace
+    /// @throws IOException if the trial has more than 250 services or networks
     public Path attach(Assignment service) throws IOException {
         if (Math.max(services.size(), networks.size()) > SERVICES_OR_NETWORKS_MAX) {
             throw new IOException("a trial has room for %d services and networks".formatted(SERVICES_OR_NETWORKS_MAX));
@@ -68,7 +73,8 @@ public final class TrialNetworks implements Closeable {
         return toNamespace(created).path();
     }
 
-    /// The lines of a service's `/etc/hosts`: itself, and the services that share a network with it.
+    /// Returns the `/etc/hosts` lines for a service: the own host name, and the names of all services that share a
+    /// network.
     public List<String> hosts(Assignment service, String hostname) {
         List<String> lines = new ArrayList<>();
         for (Id<Network> network : networksOf(service).toList()) {
@@ -102,6 +108,7 @@ public final class TrialNetworks implements Closeable {
         return namespaces.getLast();
     }
 
+    /// Returns a handle that addresses an open namespace by the descriptor's path in `/proc`.
     private static NetworkNamespace toNamespace(OpenDescriptor namespace) {
         return new NetworkNamespace(
                 Path.of("/proc/%d/fd/%d".formatted(ProcessHandle.current().pid(), namespace.number())));

@@ -20,7 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Plans and names of two containers: `one` is on the network `app`, and `two` on `side` and `app`.
+/// Verifies the DNS names and the stored network plans of containers on bridge networks. The container `one` is on
+/// the network `app`, and `two` is on `side` and `app`.
 class BridgeNamesTest {
     @TempDir
     Path directory;

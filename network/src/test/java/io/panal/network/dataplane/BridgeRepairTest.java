@@ -24,7 +24,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// A host without a swarm, with a bridge network and two containers on it, whose configuration other programs change.
+/// Verifies that the dataplane repairs a bridge network whose configuration other programs have changed. The host
+/// is in no swarm, and has a bridge network with two containers.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @RequiresRoot
 class BridgeRepairTest {
@@ -70,7 +71,8 @@ class BridgeRepairTest {
         return new NetworkNamespace(dataplane.attach(desired).namespace());
     }
 
-    /// The answers to all kinds of requests to the container.
+    /// Sends a request over each network path to or from the containers, and returns the responses. The first
+    /// exception ends the probing and is included as a string.
     private Set<String> probeAllPaths() {
         Set<String> responses = new TreeSet<>();
         try {

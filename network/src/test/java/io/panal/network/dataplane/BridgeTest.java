@@ -35,8 +35,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Bridge networks of one host, on the real kernel: `app` and `side` have default options, `inner` is internal, and
-/// `apart` isolates its containers from each other.
+/// Verifies the bridge networks of a single host on the real kernel. `app` and `side` have default options,
+/// `inner` is internal, and `apart` isolates the containers from each other.
 @RequiresRoot
 class BridgeTest {
     private static final BridgeNetwork APP = bridge("app", "10.20.0.1/24", BridgeNetwork.Traffic.DEFAULT);
@@ -159,9 +159,10 @@ class BridgeTest {
         return new NetworkRequest(name, options, Map.of(), new NetworkRequest.Kind(false, false, false), subnets);
     }
 
-    /// Creates a network with the subnets `10.N.0.0/24` and `fd00:N::/64`, to which the client has routes.
+    /// Creates a bridge network with the subnets `10.N.0.0/24` and `fd00:N::/64`, where N is `number`, and gives
+    /// the client routes to both subnets.
     ///
-    /// @param options `KEY=VALUE`, without the keys' beginning `com.docker.network.`
+    /// @param options the driver options as `KEY=VALUE`, without the key prefix `com.docker.network.`
     private static LocalNetwork createNetwork(LocalNetworks networks, int number, boolean isInternal, String... options)
             throws IOException {
         Map<String, String> all = Stream.of(options)
@@ -175,7 +176,10 @@ class BridgeTest {
         return networks.create(new NetworkRequest("net" + number, all, Map.of(), kind, List.of(four, six)));
     }
 
-    /// Starts a container that listens on the ports 80 and 81, with `-p 8001:80` if it is to publish.
+    /// Simulates a container that listens on the ports 80 and 81, and returns the container's network namespace.
+    ///
+    /// @param last the last part of the container's addresses
+    /// @param publishes whether to publish port 80, as with `-p 8001:80`
     private NetworkNamespace startContainer(LocalNetwork network, int last, boolean publishes) throws IOException {
         List<String> addresses = network.subnets().stream()
                 .map(subnet -> subnet.cidr().replaceFirst("0?/", last + "/"))
@@ -191,7 +195,8 @@ class BridgeTest {
         return namespace;
     }
 
-    /// A slow host makes the answer wrong only in favour of closed ports.
+    /// Returns whether a TCP connection fails within 200 ms. On a slow host an open port may seem closed, but a
+    /// closed port never seems open.
     private static boolean isClosed(NetworkNamespace from, String address, int port) throws IOException {
         try (Socket socket = from.enter(() -> SocketChannel.open().socket())) {
             socket.connect(new InetSocketAddress(address, port), 200);
@@ -308,7 +313,8 @@ class BridgeTest {
         assertThat(hosts.fetch(web, Hosts.CLIENT6, 80)).isEqualTo("outside 2001:db8:0:0:0:0:0:77");
     }
 
-    /// That release stored any option, and acted on none of these.
+    /// Verifies that a network from Panal's first release behaves as before an upgrade. That release stored any
+    /// option, but applied none of the gateway options.
     @Test
     void gatewayOptionsStoredByTheFirstReleaseAreIgnored(@TempDir Path directory) throws IOException {
         LocalNetwork made = createNetwork(LocalNetworks.withoutDataplane(directory), 31, false);
@@ -347,7 +353,8 @@ class BridgeTest {
                 .isInstanceOf(ConnectException.class);
     }
 
-    /// The container sees the addresses of IPv6 clients on other machines.
+    /// Verifies that IPv4 and IPv6 clients reach a published port of an IPv6-only network. The container sees the
+    /// real addresses of IPv6 clients on other machines.
     @Test
     void publishesPortsOfANetworkWithOnlyIpv6() throws IOException {
         BridgeNetwork six = new BridgeNetwork(
@@ -395,8 +402,10 @@ class BridgeTest {
                 .containsExactly("eth1", "eth0");
     }
 
-    /// Without their carriers, which the kernel notes up to a second after a change. `ip` also complains of
-    /// a namespace that another test is just making.
+    /// Returns the host's `ip link` output without the parts that vary.
+    ///
+    /// The kernel updates the carrier state up to a second after a change. `ip` also prints an error for a
+    /// namespace that another test is just creating.
     private static String listInterfaces() throws IOException {
         return Hosts.runOn(1, "ip", "-o", "link")
                 .replaceAll("NO-CARRIER,|,LOWER_UP| state \\w+|Error: Peer netns reference is invalid.\n", "");

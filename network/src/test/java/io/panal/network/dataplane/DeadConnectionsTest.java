@@ -14,7 +14,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Conntrack entries of a published port: a former one whose backend has disappeared, and its successor.
+/// Verifies that the conntrack entries of a published port's removed backend are deleted, while a newer connection
+/// from the same client port survives.
 @RequiresRoot
 class DeadConnectionsTest {
     private static final String REMOVED_BACKEND = "10.9.0.2";

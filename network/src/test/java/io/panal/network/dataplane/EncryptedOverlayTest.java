@@ -40,8 +40,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Two hosts with one task each in an encrypted overlay, on real kernels. The test reads and sends packets on the
-/// network between them. It runs with encryption by both daemons, by both kernels, and by one of each.
+/// Verifies an encrypted overlay between two hosts with a task each, on the real kernel.
+///
+/// The tests capture and inject packets on the network between the hosts. Each test runs with encryption by both
+/// daemons, by both kernels (IPsec), and with IPsec available on only a single host.
 @ParameterizedClass(name = "{0}")
 @EnumSource(EncryptedOverlayTest.Mode.class)
 @RequiresRoot
@@ -60,7 +62,8 @@ class EncryptedOverlayTest {
     private Dataplane first;
     private Dataplane second;
 
-    /// What encrypts.
+    /// Selects which hosts may encrypt in the kernel with IPsec, instead of in the daemon: neither host, both
+    /// hosts, or only the first host.
     enum Mode {
         DAEMONS,
         KERNELS,
@@ -113,7 +116,8 @@ class EncryptedOverlayTest {
         return started;
     }
 
-    /// Waits until both kernels have agreed; until then the daemons encrypt.
+    /// Waits until both hosts have switched to IPsec, if the mode is `KERNELS`. The daemons encrypt until both
+    /// hosts have agreed on the switch.
     private void awaitKernels() throws IOException {
         Instant deadline = Instant.now().plus(TIMEOUT);
         while (mode == Mode.KERNELS && !(bypassesDaemon(1) && bypassesDaemon(2))) {
@@ -130,7 +134,8 @@ class EncryptedOverlayTest {
         return "--net=" + hosts.runDirectory(host).resolve("network/overlays/4098-safenetwork");
     }
 
-    /// Keys as the managers rotate them: `present` encrypts, and the previous and next one can also decrypt.
+    /// Returns overlay keys as the managers rotate the keys: the generation `present` encrypts, and the previous
+    /// and the next generation can also decrypt.
     private static OverlayKeys keys(int present) {
         TreeMap<Integer, byte[]> secrets = new TreeMap<>();
         for (int generation = Math.max(1, present - 1); generation <= present + 1; generation++) {
@@ -172,7 +177,8 @@ class EncryptedOverlayTest {
         return new NetworkNamespace(hosts.runDirectory(1).resolve("netns/task1"));
     }
 
-    /// Sends readable datagrams one after another, and checks the server's answers.
+    /// Sends `count` UDP datagrams with recognizable plaintext in sequence, and asserts the server's response to
+    /// each datagram.
     private void exchangeDatagrams(int count, int bytes) throws IOException {
         byte[] content = "Pages ".repeat(bytes / 6 + 1).substring(0, bytes).getBytes(StandardCharsets.UTF_8);
         try (DatagramChannel channel = client().enter(() ->
@@ -188,7 +194,8 @@ class EncryptedOverlayTest {
         }
     }
 
-    /// Waits for the server, because a task does not repeat a failed neighbour discovery at once.
+    /// Retries until the server is reachable, because a task does not repeat a failed neighbour discovery
+    /// immediately.
     private void awaitServer() throws IOException {
         Instant deadline = Instant.now().plus(TIMEOUT);
         String response = "";
@@ -215,7 +222,7 @@ class EncryptedOverlayTest {
         }
     }
 
-    /// The frames on the network since the last call.
+    /// Returns the Ethernet frames that the TAP device has captured since the last call.
     private static List<byte[]> drainFrames(TapDevice tap) throws IOException {
         List<byte[]> captured = new ArrayList<>();
         try (Arena arena = Arena.ofConfined()) {
@@ -239,7 +246,8 @@ class EncryptedOverlayTest {
         return mode == Mode.KERNELS ? isIpv4(frame, ESP) : isUdp(frame, ENCRYPTION_PORT);
     }
 
-    /// The offset of the low bytes of the packet's number, by which the receiver recognizes a repeated packet.
+    /// Returns the offset in a frame of the low bytes of the sequence number, by which the receiver detects a
+    /// replayed packet.
     private int sequenceNumberOffset() {
         return mode == Mode.KERNELS ? 14 + 20 + 6 : 42 + 16 + 6;
     }
@@ -250,7 +258,8 @@ class EncryptedOverlayTest {
         }
     }
 
-    /// The number of datagrams that the server's namespace has received.
+    /// Returns the number of UDP datagrams that the server's network namespace has received, from
+    /// `/proc/net/snmp`.
     private long datagramsAtServer() {
         String counts =
                 Hosts.run("nsenter", "--net=" + hosts.runDirectory(2).resolve("netns/task2"), "cat", "/proc/net/snmp");
@@ -363,7 +372,8 @@ class EncryptedOverlayTest {
         awaitResponse(connection);
     }
 
-    /// Without the other's handshake, a host would continue to encrypt for the other's previous run.
+    /// Verifies that traffic resumes after a peer's restart although a handshake is lost. Without the peer's
+    /// handshake, a host would keep encrypting for the peer's previous run.
     @Test
     void aHostDetectsAPeersRestartEvenIfTheFirstHandshakeIsLost() throws IOException {
         SocketChannel connection = hosts.connect(client(), "10.0.9.12", 80);

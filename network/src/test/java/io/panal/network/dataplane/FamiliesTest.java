@@ -23,8 +23,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// An overlay with an IPv6 and two IPv4 subnets on two hosts. The service `web` has a task on each host, each in
-/// another IPv4 subnet.
+/// Verifies a dual-stack overlay with an IPv6 subnet and two IPv4 subnets on two hosts. The service `web` has a
+/// task on each host, each in a different IPv4 subnet.
 @RequiresRoot
 class FamiliesTest {
     private static final String VIP = "10.0.1.2";

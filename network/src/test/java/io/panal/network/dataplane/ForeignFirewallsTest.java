@@ -29,7 +29,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Firewalls of other programs on the first of two nodes; the second has the task behind port 8080.
+/// Verifies how the dataplane reports and opens the firewalls of other programs. The firewall is on the first of
+/// two nodes; the second node has the task behind port 8080.
 @RequiresRoot
 class ForeignFirewallsTest {
     private static final String DEFAULT_DROP_RULESET = "table inet own {"
@@ -72,7 +73,8 @@ class ForeignFirewallsTest {
         return first.examine(true);
     }
 
-    /// For ports that are expected to be closed; a slow host makes it wrong only in their favour.
+    /// Returns whether a TCP connection succeeds within 100 ms. Meant for ports that should be closed, because a
+    /// slow host can only make an open port seem closed.
     private static boolean connectsQuickly(NetworkNamespace from, String address, int port) throws IOException {
         try (Socket socket = from.enter(() -> SocketChannel.open().socket())) {
             socket.connect(new InetSocketAddress(address, port), 100);
@@ -339,7 +341,8 @@ class ForeignFirewallsTest {
         assertThat(Hosts.runOn(1, "nft", "list table inet seen")).contains("packets 1 ");
     }
 
-    /// Whether a datagram of one byte passes a host's input hook. A connection takes the same way after it.
+    /// Returns whether a single-byte datagram to the VXLAN port passes the host's input hook. A TCP request
+    /// follows on the same path, so the datagram has been processed when the counter is read.
     private boolean arrivesAsVxlan(NetworkNamespace from, int host, String address) throws IOException {
         Hosts.runOn(
                 host,

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Tests how long conntrack remembers a connection whose client has closed its sending side.
+/// Tests how long conntrack keeps the entry of a TCP connection that the client has half-closed.
 @RequiresRoot
 class HalfClosedTest {
     private static final String TIMEOUT = "net.netfilter.nf_conntrack_tcp_timeout_close_wait";
@@ -69,7 +69,8 @@ class HalfClosedTest {
         assertThat(Hosts.runOn(1, "sysctl", "-n", TIMEOUT).strip()).isEqualTo(original);
     }
 
-    /// Half-closes a connection to each address, and reads the time that its entries have left instead of waiting.
+    /// Half-closes a connection to each address, and asserts that the conntrack entries have over 800 seconds left
+    /// and that the response arrives. Reading the remaining time avoids waiting for the timeout.
     private void assertConntrackKeepsHalfClosed(NetworkNamespace task, List<String> addresses) throws Exception {
         try (var listener = task.enter(() -> ServerSocketChannel.open().bind(new InetSocketAddress(80)))) {
             List<SocketChannel> clients = new ArrayList<>();

@@ -24,7 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Host ports and access to the outside, for tasks without the ingress network.
+/// Verifies host-mode ports and outbound access for tasks without the ingress network, and ports that are
+/// published on a single address.
 @RequiresRoot
 class HostPortTest {
     private Hosts hosts;
@@ -161,7 +162,8 @@ class HostPortTest {
                 .hasMessageContaining("failed to bind port 198.51.100.8:8090/tcp: cannot assign requested address");
     }
 
-    /// The ports 8080 lead to the tasks on both hosts.
+    /// Returns a host's desired network state in which port 8080, for TCP and UDP, is published on each of
+    /// `addresses` and forwards to `backends`. Both hosts have a task.
     private static NetworkState statePublishingOn(int host, List<String> backends, String... addresses) {
         return Hosts.state(
                 host,

@@ -8,7 +8,8 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The limit of connections is the whole kernel's, so no test may lower it.
+/// Verifies the warning about a nearly full conntrack table. Uses fake files, because the limit applies to the
+/// whole kernel and no test may lower the limit.
 class HostProbesTest {
     @Test
     void aNearlyFullConntrackTableIsReported(@TempDir Path settings) throws IOException {

@@ -26,11 +26,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
-/// Hosts for tests: network namespaces on one switch, a client next to them, and servers inside them.
+/// Simulates hosts for dataplane tests: network namespaces on a shared switch, an external client, and test
+/// servers inside the namespaces. Hosts are numbered from 1.
 final class Hosts implements AutoCloseable {
     static final String CLIENT = "192.168.66.200";
     static final String CLIENT6 = "2001:db8:0:0:0:0:0:200";
-    /// Contains the process id, so that concurrent test runs do not conflict.
+    /// The name prefix of all network namespaces. Contains the PID, so that concurrent test runs do not conflict.
     private static final String NAMESPACE_PREFIX = "pdp" + ProcessHandle.current().pid() + "-";
 
     static final String CLIENT_NAMESPACE = NAMESPACE_PREFIX + "cli";
@@ -62,7 +63,7 @@ final class Hosts implements AutoCloseable {
         return "2001:db8:0:0:0:0:0:" + (99 + host);
     }
 
-    /// The host's own endpoint in the ingress network.
+    /// Returns the IP address of the host's own endpoint in the ingress network.
     static String ingressAddress(int host) {
         return "10.0.0." + (1 + host);
     }
@@ -79,7 +80,7 @@ final class Hosts implements AutoCloseable {
         return directory.resolve("h" + host);
     }
 
-    /// The `resolv.conf` of all hosts. It does not exist until a test writes it.
+    /// Returns the path of the `resolv.conf` that all hosts share. The file exists only if a test writes the file.
     Path resolvConf() {
         return directory.resolve("resolv.conf");
     }
@@ -114,7 +115,7 @@ final class Hosts implements AutoCloseable {
         run("ip", "-n", name, "addr", "add", address6 + "/64", "dev", "eth0", "nodad");
     }
 
-    /// Gives a host a second interface on the same switch, `eth1`.
+    /// Connects a host to the same switch with a second interface, `eth1`.
     static void addSecondInterface(int host) {
         String name = NAMESPACE_PREFIX + "h" + host;
         run("ip", "link", "add", "more", "netns", SWITCH, "type", "veth", "peer", "name", "eth1", "netns", name);
@@ -122,7 +123,8 @@ final class Hosts implements AutoCloseable {
         run("ip", "-n", name, "link", "set", "eth1", "up");
     }
 
-    /// Opens a TAP interface that receives all frames between the hosts, because the switch floods from now on.
+    /// Opens a TAP interface that receives all frames between the hosts, by making the switch flood every frame
+    /// from now on.
     TapDevice openCaptureTap() throws IOException {
         run("ip", "-n", SWITCH, "link", "set", "br0", "type", "bridge", "ageing_time", "0");
         TapDevice tap = new NetworkNamespace(Path.of("/run/netns/" + SWITCH)).enter(() -> TapDevice.openHere("wire"));
@@ -160,18 +162,23 @@ final class Hosts implements AutoCloseable {
         }
     }
 
+    /// Runs a command in a host's network namespace, and returns stdout and stderr.
+    ///
+    /// @throws IllegalStateException if the exit code is not 0
     static String runOn(int host, String... command) {
         List<String> all = new ArrayList<>(List.of("ip", "netns", "exec", NAMESPACE_PREFIX + "h" + host));
         all.addAll(List.of(command));
         return run(all.toArray(String[]::new));
     }
 
-    /// Starts a server that answers each TCP or UDP message with its name and the client's address.
+    /// Starts a dual-stack server that responds to each TCP or UDP message with `name` and the client's address.
     void serve(NetworkNamespace namespace, String name, int port) throws IOException {
         serve(namespace, name, port, StandardProtocolFamily.INET6);
     }
 
-    /// @param family INET for a server that listens only on IPv4
+    /// Starts a server that responds to each TCP or UDP message with `name` and the client's address.
+    ///
+    /// @param family the socket family; `INET` for a server that listens only on IPv4
     void serve(NetworkNamespace namespace, String name, int port, StandardProtocolFamily family) throws IOException {
         ServerSocketChannel tcp =
                 namespace.enter(() -> ServerSocketChannel.open(family).bind(new InetSocketAddress(port)));
@@ -218,7 +225,7 @@ final class Hosts implements AutoCloseable {
         return (name + " " + from.getAddress().getHostAddress()).getBytes(StandardCharsets.UTF_8);
     }
 
-    /// An overlay with services, but without endpoints.
+    /// Returns an overlay network that has the services, but no subnets or peers.
     static OverlayNetwork overlay(String id, String name, List<OverlayNetwork.Service> services) {
         return new OverlayNetwork(
                 id,
@@ -235,7 +242,7 @@ final class Hosts implements AutoCloseable {
                 List.of());
     }
 
-    /// Opens a connection that stays open until the test ends.
+    /// Opens a TCP connection from a network namespace. The connection stays open until the test ends.
     SocketChannel connect(NetworkNamespace from, String address, int port) throws IOException {
         return connect(from, address, port, 0);
     }
@@ -254,14 +261,15 @@ final class Hosts implements AutoCloseable {
         return channel;
     }
 
-    /// Sends the last request, after which the server closes the connection.
+    /// Sends the request after which the test server closes the connection, and returns the response.
     static String sendLastRequest(SocketChannel channel) throws IOException {
         channel.write(ByteBuffer.wrap(LAST_REQUEST));
         channel.socket().setSoTimeout(DEADLINE_MILLIS);
         return new String(channel.socket().getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     }
 
-    /// Sends a request and returns the answer.
+    /// Sends a request to a test server, and returns the response, or `closed` if the server has closed the
+    /// connection.
     static String sendRequest(SocketChannel channel) throws IOException {
         channel.write(ByteBuffer.wrap("hello".getBytes(StandardCharsets.UTF_8)));
         channel.socket().setSoTimeout(DEADLINE_MILLIS);
@@ -270,9 +278,9 @@ final class Hosts implements AutoCloseable {
         return length < 0 ? "closed" : new String(bytes, 0, length, StandardCharsets.UTF_8);
     }
 
-    /// Reads without sending anything, like a client that waits for events.
+    /// Reads from a connection without sending anything, like a client that waits for events.
     ///
-    /// @return `ended` if the connection has ended, `waiting` after a timeout
+    /// @return `ended` if the connection has ended, `waiting` after a timeout, or `data`
     static String read(SocketChannel channel) throws IOException {
         channel.socket().setSoTimeout(DEADLINE_MILLIS);
         try {
@@ -284,7 +292,7 @@ final class Hosts implements AutoCloseable {
         }
     }
 
-    /// Creates a host behind the client, which translates its address.
+    /// Creates a host behind the client, which acts as a NAT router for the new host.
     NetworkNamespace addHostBehindClient() {
         NetworkNamespace behind = addHostBehindClient("192.168.77.2");
         run(
@@ -298,7 +306,7 @@ final class Hosts implements AutoCloseable {
         return behind;
     }
 
-    /// Creates a host behind the client, which is its router.
+    /// Creates a host with `address` behind the client, which routes the new host's packets without NAT.
     NetworkNamespace addHostBehindClient(String address) {
         String name = NAMESPACE_PREFIX + "in";
         createNamespace(name);
@@ -313,7 +321,8 @@ final class Hosts implements AutoCloseable {
         return new NetworkNamespace(Path.of("/run/netns/" + name));
     }
 
-    /// Creates a namespace with the address `<subnet>.2` behind a new interface of a host, which is its router.
+    /// Creates a network namespace with the address `<subnet>.2`, which is routed through a new interface `device`
+    /// of a host.
     NetworkNamespace addNamespaceBehind(int host, String device, String subnet) {
         String name = NAMESPACE_PREFIX + device;
         createNamespace(name);
@@ -324,14 +333,16 @@ final class Hosts implements AutoCloseable {
         return new NetworkNamespace(Path.of("/run/netns/" + name));
     }
 
-    /// Sends one request over a new connection.
+    /// Sends a request over a new TCP connection, and returns the response: the server's name and the client
+    /// address that the server saw.
     String fetch(NetworkNamespace from, String address, int port) throws IOException {
         try (SocketChannel channel = connect(from, address, port)) {
             return sendRequest(channel);
         }
     }
 
-    /// Counts the answers of each server at port 8080.
+    /// Sends `times` requests to port 8080 over separate connections, and returns how often each response
+    /// occurred.
     Map<String, Integer> countResponses(NetworkNamespace from, String address, int times) throws IOException {
         Map<String, Integer> responses = new TreeMap<>();
         for (int i = 0; i < times; i++) {
@@ -340,7 +351,7 @@ final class Hosts implements AutoCloseable {
         return responses;
     }
 
-    /// Sends one datagram and returns the answer.
+    /// Sends a UDP datagram to a test server, and returns the response.
     static String fetchUdp(NetworkNamespace from, String address, int port) throws IOException {
         StandardProtocolFamily family =
                 address.contains(":") ? StandardProtocolFamily.INET6 : StandardProtocolFamily.INET;
@@ -354,7 +365,8 @@ final class Hosts implements AutoCloseable {
         }
     }
 
-    /// The remaining time until conntrack deletes the entry of an idle TCP connection to a port.
+    /// Returns the seconds until the conntrack entry of an idle TCP connection to `port` expires; the minimum if
+    /// there are several connections.
     static int conntrackSecondsLeft(NetworkNamespace namespace, int port) throws IOException {
         return namespace.enter(() -> Files.readAllLines(Path.of("/proc/thread-self/net/nf_conntrack")).stream()
                 .filter(line -> line.contains(" ESTABLISHED ") && line.contains(" dport=" + port + " "))
@@ -363,15 +375,17 @@ final class Hosts implements AutoCloseable {
                 .orElseThrow());
     }
 
-    /// Port 8080 for TCP and UDP, which leads to port 80 of the backends.
+    /// Returns the published port 8080 for TCP and UDP, which forwards to port 80 of the backends.
     static List<OverlayNetwork.Published> publishedPorts(String... backends) {
         return List.of(
                 new OverlayNetwork.Published("tcp", 8080, 80, List.of(backends)),
                 new OverlayNetwork.Published("udp", 8080, 80, List.of(backends)));
     }
 
-    /// The wanted state of host `host` of `count`: the ingress network, with a task of address `10.0.0.<10 + host>`
-    /// on some hosts.
+    /// Returns a host's desired network state, which contains only the ingress network.
+    ///
+    /// @param count the total number of hosts
+    /// @param taskHosts the hosts that have a task, with the address `10.0.0.<10 + host>`
     static NetworkState state(int host, int count, List<Integer> taskHosts, List<OverlayNetwork.Published> published) {
         List<OverlayNetwork.Peer> peers = new ArrayList<>();
         IntStream.rangeClosed(1, count)

@@ -21,9 +21,10 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Compares what [InputPath] says about port 443 with what the kernel does with a client.
+/// Verifies that the firewall verdict that [InputPath] predicts for port 443 matches the kernel's handling of a
+/// real client.
 ///
-/// The first column of each table lists the IP versions that are blocked.
+/// The first column of each table lists the blocked IP versions.
 @RequiresRoot
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class InputPathTest {

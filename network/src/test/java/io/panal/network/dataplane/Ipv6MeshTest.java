@@ -24,13 +24,15 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// IPv6 clients of ports that three hosts publish; the first two hosts have a task each.
+/// Verifies the routing mesh for IPv6 clients. Three hosts publish a port, and the first two hosts have a task
+/// each.
 @RequiresRoot
 class Ipv6MeshTest {
     private static final int HOST_COUNT = 3;
     private static final List<Integer> TASK_HOSTS = List.of(1, 2);
     private static final String ALIAS_PREFIX = "fd70:616e:616c";
-    /// A router advertisement of fe80::1, valid for 30 minutes.
+    /// An Ethernet frame, in hexadecimal, with an IPv6 router advertisement from fe80::1 that is valid for 30
+    /// minutes.
     private static final String ROUTER_ADVERTISEMENT = "33330000000102000000000186dd6000000000183afffe800000000000000000000000000001"
             + "ff0200000000000000000000000000018600321d400007080000000000000000010102000000"
             + "0001";
@@ -159,7 +161,8 @@ class Ipv6MeshTest {
                 .isInstanceOf(IOException.class);
     }
 
-    /// Existing tasks get their aliases as soon as the host has IPv6.
+    /// Verifies that IPv6 clients are served while IPv6 is disabled for new interfaces, and that existing tasks
+    /// get their IPv6 aliases as soon as IPv6 is enabled.
     @Test
     void publishedPortsWorkWithAndWithoutIpv6OnTheHosts() throws IOException {
         for (int host = 1; host <= HOST_COUNT; host++) {
@@ -179,7 +182,8 @@ class Ipv6MeshTest {
                 .isEqualTo(Map.of("task1 " + Hosts.CLIENT6, 1, "task2 " + Hosts.CLIENT6, 1));
     }
 
-    /// The kernel disables IPv6 on interfaces with an MTU below 1280, such as Tailscale's.
+    /// Verifies that IPv6 clients are relayed while the overlay's MTU is too small for IPv6. The kernel disables
+    /// IPv6 on interfaces with an MTU below 1280, as with Tailscale.
     @Test
     void publishedPortsWorkWithAnMtuThatIsTooSmallForIpv6() throws IOException {
         setMtu(1329);

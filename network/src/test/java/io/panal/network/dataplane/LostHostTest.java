@@ -14,8 +14,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// The host of a task loses power. Clients that use the task through another host only read, as with database
-/// notifications or long polling.
+/// Verifies that idle connections through the routing mesh are ended after the task's host loses power.
+///
+/// The clients connect through another host and only read, as with database notifications or long polling.
 @RequiresRoot
 class LostHostTest {
     private static final int PUBLISHED_PORT = 8080;
@@ -39,7 +40,9 @@ class LostHostTest {
         hosts.close();
     }
 
-    /// @param taskHosts hosts with a task; the published port leads to them
+    /// Returns a host's desired network state with the published TCP port.
+    ///
+    /// @param taskHosts the hosts whose tasks are the backends of the published port
     private static NetworkState state(int host, List<Integer> taskHosts) {
         List<String> backends = taskHosts.stream().map(Hosts::taskAddress).toList();
         return Hosts.state(host, 2, taskHosts, List.of(new OverlayNetwork.Published("tcp", PUBLISHED_PORT, 80, backends)));

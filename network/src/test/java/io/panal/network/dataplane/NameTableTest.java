@@ -22,6 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/// Verifies the DNS [NameTable]: reverse lookups, incremental updates, and the isolation of names between stacks.
 class NameTableTest {
     private static final List<String> CLIENT_NETWORKS = List.of("sixnetwork");
     private static final String REVERSE_ZONE = "0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.1.0.0.0.0.0.d.f.ip6.arpa";
@@ -53,7 +54,8 @@ class NameTableTest {
         assertThat(table.nameOf(reverse, CLIENT_NETWORKS)).isEmpty();
     }
 
-    /// Compares a table that is updated step by step with a new one, for random changes of services.
+    /// Verifies that an incrementally updated table resolves all names like a newly built table, for random
+    /// changes of services.
     @Test
     void anUpdatedTableEqualsANewOne() {
         Random random = new Random(5);

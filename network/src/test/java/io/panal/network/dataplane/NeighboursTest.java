@@ -27,11 +27,15 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// What tasks can do to each other. Task 21 is on the second host, the others on the first. A task's number ends
-/// its addresses.
+/// Verifies the isolation between tasks: the port filters in the ingress network, and the protection against
+/// spoofed addresses.
+///
+/// Task 21 is on the second host, and all other tasks are on the first host. A task's addresses end with the
+/// task's number.
 @RequiresRoot
 class NeighboursTest {
-    /// Sends frames from a raw socket, and prints the names of those that arrive before the last, honest one.
+    /// A Python script that sends spoofed and legitimate frames from a raw socket, and prints the names of the
+    /// frames that arrive before a final legitimate frame.
     private static final String SPOOFING_SCRIPT = """
             import ctypes, os, socket, struct, sys
             sender, out, receiver, into, own, to, prefix = sys.argv[1:]
@@ -91,7 +95,10 @@ class NeighboursTest {
         return hosts.dataplane(host, new Dataplane.Tuning(ReplyRouting.ofThisKernel(), Duration.ofMillis(100)));
     }
 
-    /// The second host is in a subnet of the ingress network that the tasks' attachments do not name.
+    /// Returns a host's desired network state with the overlays `ingress` and `app`. The second host is in an
+    /// ingress subnet that the first host's task attachments do not list.
+    ///
+    /// @param port the port of the service `web` that nodes may connect to
     private static NetworkState state(int host, int port) {
         var backend = new OverlayNetwork.Backend("10.0.0.11", List.of("web.1"));
         OverlayNetwork ingress = new OverlayNetwork(
@@ -177,7 +184,10 @@ class NeighboursTest {
         }
     }
 
-    /// @param way the sender's interface, the receiver's, their addresses, and the network's IPv6 prefix
+    /// Runs the spoofing script from a task, and returns the names of the frames that reach `receiver`.
+    ///
+    /// @param way the sender's interface, the receiver's interface, the sender's address, the receiver's address,
+    ///     and the network's IPv6 prefix
     private String sendSpoofedFrames(int task, NetworkNamespace receiver, String... way) {
         return Hosts.run(
                 "python3",
@@ -214,7 +224,7 @@ class NeighboursTest {
             assertUnreachable(task(task), "10.0.0.5", 80);
             assertUnreachable(task(task), ALIAS_PREFIX + "a00:b", 80);
         }
-        // What a raw socket can do as well: choose the frame's receiver, the task itself or its node.
+        // Addresses the frames directly to the MAC of the target task or of its node, as a raw socket could.
         for (int task : List.of(12, 21)) {
             for (String mac : List.of("02:42:0a:00:00:0b", "02:42:0a:00:00:02")) {
                 runIn(
@@ -322,7 +332,8 @@ class NeighboursTest {
         assertThat(hosts.fetch(task(12), Hosts.CLIENT, 80)).isEqualTo("outside " + Hosts.address(1));
     }
 
-    /// Each attach gets another address on the gateway bridge.
+    /// Returns a task's hosts entries, resolver settings, addresses and routing, without the interface `routes`.
+    /// Omits the address on the gateway bridge, which differs for each attach.
     private static String describeNetworkSetup(Sandbox sandbox) {
         String kernel = runIn(sandbox.namespace(), "(ip -o -4 address; ip route; ip -6 route; ip rule) | grep -vw routes");
         return sandbox.hosts() + sandbox.resolvConf() + kernel.replaceAll("(inet|src) 172\\S+", "");

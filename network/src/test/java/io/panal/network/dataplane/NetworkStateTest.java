@@ -9,8 +9,10 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
+/// Verifies which ingress network a [NetworkState] selects while the ingress network is being replaced.
 class NetworkStateTest {
-    /// While an ingress network is replaced, a node may know both, in any order.
+    /// Verifies that the ingress network with an address for this node is preferred. During a replacement, a
+    /// node's state may list both networks, in any order.
     @Test
     void usesTheIngressNetworkInWhichThisNodeHasAnAddress() {
         OverlayNetwork next = Hosts.state(1, 2, List.of(), List.of()).overlays().getFirst();

@@ -12,10 +12,11 @@ import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
-/// Measures how long a node with some of a network's many tasks needs for new orders, and how much processor time.
+/// Benchmarks the latency and the CPU time of applying new network orders on a node that runs some of a large
+/// network's tasks.
 ///
-/// Run it as root with the numbers of tasks on this node and on others: `... io.panal.network.dataplane.OrderBench
-/// 166 834`.
+/// Run the benchmark as root, with the numbers of tasks on this node and on other nodes: `...
+/// io.panal.network.dataplane.OrderBench 166 834`.
 final class OrderBench {
     private static final int HOSTS = 5;
     private static final int ROUNDS = 30;
@@ -24,7 +25,10 @@ final class OrderBench {
 
     private OrderBench() {}
 
-    /// Tasks of one service, `localTasks` of them on the first host.
+    /// The tasks of the benchmark's large service.
+    ///
+    /// @param localTasks the number of tasks on the first host
+    /// @param remoteTasks the number of tasks on all other hosts
     private record Workload(int localTasks, int remoteTasks) {
         private static String address(int number) {
             return "10.4.%d.%d".formatted(number / 250, 2 + number % 250);

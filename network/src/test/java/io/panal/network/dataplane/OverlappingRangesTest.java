@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Two hosts with overlapping subnets: the networks `red` and `blue` have the same one, and clients outside have
-/// addresses in the swarm's subnets.
+/// Verifies overlapping subnets on two hosts: the overlays `red` and `blue` have the same subnet, and external
+/// clients have addresses within the swarm's subnets.
 @RequiresRoot
 class OverlappingRangesTest {
     private static final List<String> COLOURS = List.of("red", "blue");
@@ -97,8 +97,8 @@ class OverlappingRangesTest {
         }
     }
 
-    /// The first address is in the ingress network's subnet, the second one in that of another network of the
-    /// tasks.
+    /// Verifies that replies reach an external client whose address lies within an overlay's subnet. The first
+    /// address is in the ingress subnet, and the second address in the subnet of another network of the tasks.
     @ParameterizedTest
     @ValueSource(strings = {"10.0.0.200", "10.0.1.200"})
     void aClientWithAnAddressInTheSwarmsSubnetsReachesPublishedPorts(String address) throws IOException {
@@ -113,7 +113,8 @@ class OverlappingRangesTest {
         }
     }
 
-    /// Some hosters give a machine a single address, and a gateway outside its subnet.
+    /// Verifies that the return routes support an `onlink` default gateway. Some hosting providers give a machine
+    /// a single address, and a gateway outside the machine's subnet.
     @Test
     void supportsAGatewayThatIsOnlyReachableOnTheLink() throws IOException {
         attach(1, "one", attachmentTo("ingress", Hosts.taskAddress(1)));

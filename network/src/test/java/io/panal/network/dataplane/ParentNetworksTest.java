@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Macvlan and ipvlan networks, whose containers are direct neighbours of machines next to the host, on the real
-/// kernel.
+/// Verifies macvlan and ipvlan networks on the real kernel. Containers on such networks are directly on the host's
+/// LAN.
 @RequiresRoot
 class ParentNetworksTest {
     private static final Links.ChildType BRIDGED = new Links.ChildType(Links.ChildType.MACVLAN, 4, 0);
@@ -69,7 +69,8 @@ class ParentNetworksTest {
         assertThat(runIp(web, "address")).contains("02:42:c0:a8:42:32");
     }
 
-    /// If the kernel lacks an interface type, the error message says so, and the rest is skipped.
+    /// Verifies that macvlan and ipvlan containers are reachable, also on a VLAN parent. If the kernel lacks an
+    /// interface type, the test only verifies the error message and is then skipped.
     @ParameterizedTest
     @CsvSource({"macvlan, 4, 50", "ipvlan, 0, 0", "ipvlan, 0, 50"})
     void supportsVlanParentsAndBothDrivers(String kind, int mode, int vlan) throws IOException {
@@ -108,7 +109,7 @@ class ParentNetworksTest {
             Hosts.run("ip", "-n", Hosts.CLIENT_NAMESPACE, "link", "delete", "probe");
             return true;
         } catch (IllegalStateException refused) {
-            // The command lacks the VLAN's number, which is another error.
+            // The command lacks the VLAN ID, so a kernel with VLAN support fails with a different error.
             return !String.valueOf(refused.getMessage()).matches("(?s).*(Unknown device type|not supported).*");
         }
     }

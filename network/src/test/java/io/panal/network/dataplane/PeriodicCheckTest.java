@@ -27,8 +27,9 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Two hosts, each with a task of a published service, and a client task on the first. Other programs change their
-/// configuration.
+/// Verifies that the periodic check repairs and reports network configuration that other programs have changed.
+///
+/// Each of two hosts has a task of a published service, and the first host also has a client task.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @RequiresRoot
 class PeriodicCheckTest {
@@ -124,7 +125,9 @@ class PeriodicCheckTest {
         return new NetworkNamespace(hosts.runDirectory(1).resolve("netns/client"));
     }
 
-    /// Runs a command on the first host: in `node`, in an overlay named by VXLAN id, or in a task named by id.
+    /// Runs a shell command in a network namespace of the first host, and returns the output.
+    ///
+    /// @param where the namespace: `node`, an overlay's VXLAN ID, or a task's ID
     private String runIn(String where, String command) {
         Path run = hosts.runDirectory(1);
         String path = switch (where) {
@@ -136,7 +139,8 @@ class PeriodicCheckTest {
         return Hosts.run("nsenter", "--net=" + path, "sh", "-c", command);
     }
 
-    /// The answers of both tasks to all kinds of requests.
+    /// Sends requests over each network path to both tasks and to the outside, and returns the responses. The
+    /// first exception ends the probing and is included as a string.
     private Set<String> probeAllPaths() {
         Set<String> responses = new TreeSet<>();
         try {
@@ -160,7 +164,8 @@ class PeriodicCheckTest {
         return responses;
     }
 
-    /// Waits for all answers, because the kernel may keep conntrack entries of the previous change for a while.
+    /// Waits until all network paths give the expected responses, because the kernel may keep conntrack entries
+    /// from the previous change for a while.
     private void awaitAllPathsWork() {
         Instant deadline = Instant.now().plus(TIMEOUT);
         for (Set<String> responses = probeAllPaths(); !responses.equals(EXPECTED_RESPONSES); responses = probeAllPaths()) {
@@ -227,7 +232,8 @@ class PeriodicCheckTest {
         awaitAllPathsWork();
     }
 
-    /// Applying orders would also repair the change, but without a report.
+    /// Verifies that another program's change is reported even if new orders arrive before the periodic check.
+    /// Merely applying the orders would also repair the change, but without a report.
     @Test
     void ordersReportChangesOfOtherProgramsBeforeRepairingThem() throws IOException {
         first.close();
@@ -271,7 +277,8 @@ class PeriodicCheckTest {
         first = start(1);
     }
 
-    /// Otherwise packets of tasks would be larger than the tunnel accepts, and be lost without an error.
+    /// Verifies that the tasks' MTU follows a change of the host interface's MTU. Otherwise the tasks' packets
+    /// would be larger than the tunnel accepts, and be lost without an error.
     @Test
     void theMtuOfTasksFollowsThatOfTheNodesInterface() {
         reports.clear();
@@ -284,7 +291,8 @@ class PeriodicCheckTest {
         reports.awaitRepair("what=\"interface eth0\" found=\"mtu 1350\" desired=\"mtu 1450\"", EXPECTED_RESPONSES, this::probeAllPaths);
     }
 
-    /// Firewalls between the nodes then track only few connections.
+    /// Verifies that VXLAN uses a small range of source ports, so that firewalls between the nodes track only few
+    /// connections.
     @Test
     void tunnelsUseFewSourcePorts() {
         assertThat(runIn("4097", "ip -d link show type vxlan")).contains("srcport 49152 49408");

@@ -14,7 +14,7 @@ import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
-/// Collects the log lines of data planes about repairs.
+/// A log handler that collects the lines with which each [Dataplane] reports repairs.
 final class RepairReports extends Handler {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Logger LOG = Logger.getLogger(Dataplane.class.getName());
@@ -25,7 +25,7 @@ final class RepairReports extends Handler {
         LOG.addHandler(this);
     }
 
-    /// For a data plane that checks for changes five times a second.
+    /// Returns the tuning for a dataplane that checks for external changes five times a second.
     static Dataplane.Tuning frequentChecks() throws IOException {
         return new Dataplane.Tuning(ReplyRouting.ofThisKernel(), Duration.ofMillis(200));
     }
@@ -42,7 +42,9 @@ final class RepairReports extends Handler {
         return lines.stream().anyMatch(line -> line.startsWith("network repaired") && line.contains(what));
     }
 
-    /// Waits until a repair was reported and all answers are as expected.
+    /// Waits up to 30 seconds until a repair has been logged and the probed responses equal `expected`.
+    ///
+    /// @param reported the text that the repair's log line must contain
     void awaitRepair(String reported, Set<String> expected, Supplier<Set<String>> responses) {
         Instant deadline = Instant.now().plus(TIMEOUT);
         Set<String> now = responses.get();

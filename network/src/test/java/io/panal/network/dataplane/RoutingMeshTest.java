@@ -30,7 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// The routing mesh of three hosts on the real kernel; the first two have a task each.
+/// Verifies the routing mesh of three hosts on the real kernel. The first two hosts have a task each.
 @RequiresRoot
 class RoutingMeshTest {
     private static final int HOST_COUNT = 3;
@@ -101,7 +101,7 @@ class RoutingMeshTest {
 
     @Test
     void anUnresponsiveHostGetsNoNewConnectionsUntilItRespondsAgain() throws Exception {
-        // Both other hosts have received replies from it.
+        // Waits until both other hosts have received ping replies from host 2.
         await(() -> echoRepliesSentBy(2) >= 6);
 
         Hosts.runOn(2, "ip", "link", "set", "eth0", "down");
@@ -124,8 +124,8 @@ class RoutingMeshTest {
         assertThat(hosts.fetch(Hosts.client(), Hosts.address(3), 8080)).isEqualTo("task2 " + Hosts.CLIENT);
     }
 
-    /// Sensors and log senders do that. Without a deletion of the conntrack entry, the kernel would never
-    /// redirect them.
+    /// Verifies that publishing a port redirects a UDP flow that already exists, as from sensors and log senders.
+    /// Unless the conntrack entry is deleted, the kernel would never redirect such a flow.
     @Test
     void aUdpClientThatStartedBeforeThePortWasPublishedReachesTheService() throws Exception {
         dataplaneOf(3).apply(Hosts.state(3, HOST_COUNT, TASK_HOSTS, List.of()));
@@ -216,8 +216,10 @@ class RoutingMeshTest {
         assertThat(Hosts.sendRequest(second)).isEqualTo("task2 " + Hosts.CLIENT);
     }
 
-    /// Load balancers do that. The task's TCP remembers closed connections for a minute, and the timestamps
-    /// seem to go back, because the hosts' clocks differ.
+    /// Verifies that a client can reuse a source port through another host, as load balancers do.
+    ///
+    /// The task's TCP keeps closed connections in TIME_WAIT for a minute, and the timestamps seem to run
+    /// backwards, because the hosts' clocks differ.
     @Test
     void aPortThatIsUsedAgainThroughAnotherHostGetsANewConnection() throws Exception {
         for (int host = 1; host <= HOST_COUNT; host++) {

@@ -10,7 +10,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Saves and loads nf_tables with `nft`, as an administrator does.
+/// Saves and loads nftables rulesets with the `nft` command, as an administrator does.
 final class Rulesets {
     static final String FLUSH = "flush ruleset\n";
 
@@ -27,7 +27,8 @@ final class Rulesets {
         runWithFile(ruleset, "nsenter --net=" + namespace.path() + " nft -f $0");
     }
 
-    /// Fails unless Panal's tables, as `nft` lists them, can be loaded at boot, when none of its interfaces exists.
+    /// Fails unless Panal's tables, as listed by `nft`, can be loaded at boot, when none of Panal's interfaces
+    /// exists.
     static void requireLoadable(NetworkNamespace namespace) throws IOException {
         String tables = PANAL_TABLE.matcher(list(namespace))
                 .results()
@@ -38,7 +39,9 @@ final class Rulesets {
         }
     }
 
-    /// @param script has the ruleset's file as `$0`
+    /// Writes a ruleset to a temporary file, and runs a shell script.
+    ///
+    /// @param script the shell script, which gets the file's path as `$0`
     private static void runWithFile(String ruleset, String script) throws IOException {
         Path file = Files.writeString(Files.createTempFile("ruleset", ".nft"), ruleset);
         try {

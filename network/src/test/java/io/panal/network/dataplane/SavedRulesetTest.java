@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// An administrator saves the firewall with `nft list ruleset`, and loads it later. [Hosts] checks after all other
-/// tests that `nft` accepts what it lists.
+/// Verifies the dataplane when an administrator saves the firewall with `nft list ruleset` and loads the stale
+/// copy later. After every other test, [Hosts] checks that `nft` can load the listed tables.
 @RequiresRoot
 class SavedRulesetTest {
     private static final String VIP = "10.0.1.2";
@@ -72,9 +72,8 @@ class SavedRulesetTest {
         reports.close();
     }
 
-    /// Both tasks behind a port on all addresses, and behind the next port on single addresses; the third port
-    /// has no
-    /// tasks.
+    /// Returns a network state that publishes both tasks at `port` on all addresses, and at `port + 1` on single
+    /// addresses. The next two ports have no tasks.
     private static NetworkState state(int port) {
         List<String> tasks = List.of(Hosts.taskAddress(1), Hosts.taskAddress(2));
         List<OverlayNetwork.Published> published = Stream.of("tcp", "udp")
@@ -152,8 +151,8 @@ class SavedRulesetTest {
         assertThat(Rulesets.list(Hosts.host(1))).contains("ip6 saddr != fe80::/10");
     }
 
-    /// A task behind the routing mesh also has two rules that read and write parts of a MAC, which `nft` cannot
-    /// say.
+    /// Verifies that the tables in a client task's namespace can be saved, reloaded and repaired. A task behind
+    /// the routing mesh also has two rules that read and write parts of a MAC address, which `nft` cannot express.
     @Test
     void theTablesOfAClientCanBeLoadedAndAreRepaired() throws IOException {
         publish(8080);
@@ -177,7 +176,7 @@ class SavedRulesetTest {
         reports.clear();
         Rulesets.load(Hosts.host(1), first + saved);
         reports.awaitRepair("nftables table inet panal", EXPECTED_RESPONSES, () -> probePort(9090));
-        // The periodic check may have been between the tables.
+        // The load may have happened while the periodic check was between two tables.
         reports.awaitRepair("nftables table bridge panal", EXPECTED_RESPONSES, () -> probePort(9090));
         reports.awaitRepair(
                 "nftables table inet panal",
@@ -202,7 +201,8 @@ class SavedRulesetTest {
                 .containsOnlyOnce(ForeignFirewalls.COMMENT);
     }
 
-    /// Sensors and log senders never change their port, so the kernel would keep its first choice for ever.
+    /// Verifies that a UDP flow that stale rules have misrouted reaches the service after the repair. Sensors and
+    /// log senders never change their source port, so conntrack would keep the first destination forever.
     @Test
     void aUdpFlowMisroutedByAStaleCopyRecovers() throws IOException {
         publish(8080);

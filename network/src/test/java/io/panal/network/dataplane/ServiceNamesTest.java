@@ -41,7 +41,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The service `web` with a task on each of two hosts, and a client task on the first, in one overlay.
+/// Verifies the virtual IPs and the embedded DNS resolver in an overlay. The service `web` has a task on each of
+/// two hosts, and the first host also has a client task.
 @RequiresRoot
 class ServiceNamesTest {
     private static final String VIP = "10.0.1.2";
@@ -171,8 +172,8 @@ class ServiceNamesTest {
         assertThat(countResponses(4).values()).containsExactly(2, 2);
         Dataplane next = hosts.dataplane(1);
         assertThat(countResponses(4).values()).containsExactly(2, 2);
-        // The new daemon knows only the services that the earlier one has left to it, so it must not answer
-        // that a name does not exist.
+        // The new daemon has only the services that the previous daemon stored, so an unknown name must get
+        // SERVFAIL rather than NXDOMAIN.
         assertThat(resolve("tasks.later", A)).containsExactly("code 2");
         assertThat(resolve("tasks.web", A)).containsExactlyInAnyOrder("10.0.1.11", "10.0.1.12");
         next.apply(state(1, "10.0.1.12"));
@@ -182,7 +183,8 @@ class ServiceNamesTest {
         assertThat(resolve("tasks.web", A)).containsExactly("10.0.1.12");
     }
 
-    /// The C library asks while no daemon runs.
+    /// Verifies that a DNS lookup that the C library starts while no daemon runs succeeds once the next daemon has
+    /// started.
     @ParameterizedTest(name = "{0} with {1}, names lost: {2}")
     @CsvSource({"web, udp, false", "web, use-vc, false", "web.app, udp, true", "web, use-vc, true"})
     void aLookupDuringARestartIsResolvedByTheNextDaemon(String name, String option, boolean areNamesLost)
@@ -215,13 +217,16 @@ class ServiceNamesTest {
                 .startsWith(VIP);
     }
 
-    /// Whether the kernel has found no socket for a query.
+    /// Returns whether the kernel has rejected a DNS query in the namespace because no socket was listening.
+    ///
+    /// @param inside the `nsenter` option that selects the network namespace
     private static boolean hasKernelRejectedQuery(String inside) {
         return Hosts.run("nsenter", inside, "nstat", "--ignore", "--noupdate", "UdpNoPorts", "TcpOutRsts")
                 .matches("(?s).*(UdpNoPorts|TcpOutRsts).*");
     }
 
-    /// Many programs use one socket for all their queries.
+    /// Verifies that a client's UDP socket keeps working after a daemon restart, because many programs use a
+    /// single socket for all DNS queries.
     @Test
     void aNewDaemonRespondsToQueriesFromTheSameSocket() throws IOException {
         try (DatagramChannel held = resolverClient()) {
@@ -332,7 +337,8 @@ class ServiceNamesTest {
         }
     }
 
-    /// Some firewalls and load balancers forget a connection that is idle for minutes; Panal must not.
+    /// Verifies that an idle connection to a virtual IP stays in the conntrack table for days. Some firewalls and
+    /// load balancers drop a connection that is idle for minutes; Panal must not.
     @Test
     void conntrackKeepsIdleConnectionsToAVirtualAddressForDays() throws IOException {
         try (SocketChannel held = hosts.connect(client, VIP, 80)) {
@@ -360,7 +366,9 @@ class ServiceNamesTest {
         }
     }
 
-    /// Answers all queries at a server with one address, or with an error code.
+    /// Responds to every DNS query on `server` with the same address, until the channel is closed.
+    ///
+    /// @param code the DNS response code; 0 for no error
     private static void startFakeDnsServer(DatagramChannel server, String address, int code) {
         Thread.ofVirtual().start(() -> {
             ByteBuffer buffer = ByteBuffer.allocate(512);
@@ -416,7 +424,7 @@ class ServiceNamesTest {
 
     @Test
     void aTasksServersMayBeServicesOnItsNetworks() throws IOException {
-        // It has the same address, and would keep receiving the responses.
+        // The old client task has the same address, and would keep receiving the responses.
         first.detach("client");
         client = new NetworkNamespace(
                 first.attach(taskWithDnsServers("asker", "10.0.1.20", true, VIP)).namespace());

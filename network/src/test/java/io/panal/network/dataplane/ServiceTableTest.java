@@ -27,7 +27,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Distributes connections to services with few and many tasks, in a namespace that has all their addresses.
+/// Verifies that a virtual IP balances connections equally for services with few and with many tasks. Runs in a
+/// single network namespace that has all task addresses.
 @RequiresRoot
 class ServiceTableTest {
     private static final InetAddress VIP = InetAddress.ofLiteral("10.9.0.1");
@@ -52,7 +53,8 @@ class ServiceTableTest {
                 .get("net"));
     }
 
-    /// Counts the connections that each address gets.
+    /// Opens `times` UDP flows to the virtual IP, and returns the number of flows that each backend address
+    /// received.
     private Map<InetAddress, Integer> countConnections(Selector servers, int times) throws IOException {
         Map<InetAddress, Integer> counts = new HashMap<>();
         for (int time = 0; time < times; time++) {

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Passes a slot's address from a task on host 1 to its successor. Each of the two hosts has a client.
+/// Verifies the handover of a slot's stable IP address from a task on host 1 to the task's replacement. Each of
+/// the two hosts has a client.
 @RequiresRoot
 class SharedAddressTest {
     private static final int SLOT = 9;

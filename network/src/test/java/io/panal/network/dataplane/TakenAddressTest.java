@@ -13,7 +13,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Conflicts of a node's addresses, ports and subnets with other programs and hosts, in a swarm of two nodes.
+/// Verifies that conflicts of a node's addresses, ports and subnets with other programs and hosts are reported, in
+/// a swarm of two nodes.
 @RequiresRoot
 class TakenAddressTest {
     private static final int TIMEOUT_SECONDS = 30;
@@ -41,7 +42,8 @@ class TakenAddressTest {
         }
     }
 
-    /// A dockerd in a swarm has such interfaces.
+    /// Verifies that an overlay is reported as unusable while another program holds the VXLAN ID or port. A
+    /// dockerd in a swarm has such interfaces.
     @Test
     void reportsAnotherProgramsVxlanTunnelUntilItIsRemoved() throws IOException {
         NetworkState desired = Hosts.state(1, 2, List.of(2), List.of());
@@ -77,8 +79,7 @@ class TakenAddressTest {
             check.watch(InetAddress.ofLiteral(Hosts.address(1)));
             for (int round = 0; round < 6; round++) {
                 check.beginRound();
-                // When this answer arrives, the replies to the earlier
-                // probe have arrived, too.
+                // When this response arrives, the replies to the earlier probe have arrived, too.
                 assertThat(hosts.fetch(Hosts.host(1), Hosts.address(2), 9999)).isNotEmpty();
                 check.endRound();
                 assertThat(check.problem()).isEmpty();
@@ -108,7 +109,7 @@ class TakenAddressTest {
 
     @Test
     void reportsAddressesAndRoutesThatOverlapPanalsSubnets() {
-        // It has no interface.
+        // A blackhole route has no interface.
         Hosts.runOn(1, "ip", "route", "add", "blackhole", "198.51.100.0/24");
         Hosts.runOn(1, "ip", "address", "add", "10.0.0.99/24", "dev", "eth0");
         Hosts.runOn(1, "ip", "route", "add", "172.16.135.0/24", "dev", "eth0");

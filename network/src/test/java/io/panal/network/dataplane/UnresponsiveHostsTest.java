@@ -6,6 +6,7 @@ import java.net.InetAddress;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
+/// Verifies when [UnresponsiveHosts] marks a peer host as unresponsive after missed ping replies.
 class UnresponsiveHostsTest {
     private static final InetAddress FIRST = InetAddress.ofLiteral("192.168.66.101");
     private static final InetAddress SECOND = InetAddress.ofLiteral("192.168.66.102");

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
+/// Verifies that [VirtualAddresses] reports exactly the virtual IPs whose backends have changed.
 class VirtualAddressesTest {
     private final Random random = new Random(3);
     private final VirtualAddresses addresses = new VirtualAddresses();
@@ -30,8 +31,8 @@ class VirtualAddressesTest {
         return new NetworkState("192.168.0.1", 4789, List.of(Hosts.overlay("net", "net", services)));
     }
 
-    /// A reader that looks only at the reported changes must end up with the same backends as one that
-    /// reads everything.
+    /// Verifies that a reader that applies only the reported changes ends up with the same backends as a reader of
+    /// the full state.
     @Test
     void reportsEveryChange() {
         List<OverlayNetwork.Service> services = new ArrayList<>();
@@ -62,7 +63,7 @@ class VirtualAddressesTest {
         }
     }
 
-    /// Adds, removes or changes a random service.
+    /// Adds, removes or replaces a random service in the list, which stays sorted by virtual IP.
     private void changeRandomService(List<OverlayNetwork.Service> services) {
         OverlayNetwork.Service other = service(random.nextInt(200), random.nextInt(3));
         int at = 0;

@@ -15,10 +15,12 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Two nodes that advertise their addresses in a WireGuard network, as in `docs/guides/wireguard.md`.
+/// Verifies the routing mesh between two nodes that advertise addresses in a WireGuard network, as in
+/// `docs/guides/wireguard.md`.
 @RequiresRoot
 class WireGuardTest {
-    /// wireguard-go names its socket by the interface, for all namespaces.
+    /// The name prefix of the WireGuard interfaces. Contains the PID, because wireguard-go names the control
+    /// socket after the interface, across all namespaces.
     private static final String DEVICE_PREFIX = "wg" + ProcessHandle.current().pid();
 
     @Test
@@ -48,7 +50,9 @@ class WireGuardTest {
         }
     }
 
-    /// Also drops all else that the other host sends. wireguard-go ends with its interface.
+    /// Creates a host's WireGuard interface, and drops all other packets from the other host.
+    ///
+    /// @return a handle that deletes the interface, which also ends wireguard-go
     private static AutoCloseable openTunnel(int host, Path keys) {
         Hosts.runOn(
                 host,

@@ -13,6 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/// Verifies the daemon's encryption of overlay frames: key derivation, replay protection, tamper detection and the
+/// handshake between peers.
 class FramesTest {
     private static final byte[] SECRET = new byte[32];
     private static final byte[] FRAME = "secret frame of a task".getBytes(StandardCharsets.UTF_8);
@@ -80,7 +82,7 @@ class FramesTest {
         assertThat(keys).hasSize(12);
     }
 
-    /// RFC 5869, A.1: the first 32 bytes.
+    /// Verifies the HKDF implementation against the first 32 bytes of the test vector in RFC 5869, A.1.
     @Test
     void hkdfMatchesTheRfcTestVector() {
         byte[] secret = HexFormat.of().parseHex("0b".repeat(22));

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/// Verifies that the anti-replay window of encrypted overlays accepts each sequence number at most once.
 class ReplayWindowTest {
     private final ReplayWindow window = new ReplayWindow();
 

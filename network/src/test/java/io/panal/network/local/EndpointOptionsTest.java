@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Verifies the parsing of a network endpoint's driver options: the interface name and the sysctls.
 class EndpointOptionsTest {
     private static final String OPTION_PREFIX = "com.docker.network.endpoint.";
 

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
+/// Verifies how IP addresses are allocated to containers in a host-local network.
 class LocalLeasesTest {
     private final LocalLeases leases = new LocalLeases();
 
@@ -75,7 +76,8 @@ class LocalLeasesTest {
                 .hasMessageContaining("only when connecting to networks with user configured subnets");
     }
 
-    /// Moby's `TestMacvlanIPAM` has the same rule for network, broadcast, gateway and auxiliary addresses.
+    /// Verifies that the network, broadcast, gateway and auxiliary addresses count as used. Moby's
+    /// `TestMacvlanIPAM` has the same rule.
     @Test
     void reservedAddressesCountAsUsed() throws Exception {
         LocalNetwork network = network("10.1.6.0/24", "10.1.6.128/30", "10.1.6.1");

@@ -12,6 +12,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/// Verifies the creation, persistence and removal of host-local networks, without a dataplane.
 class LocalNetworksTest {
     @TempDir
     Path directory;
@@ -94,7 +95,8 @@ class LocalNetworksTest {
         assertThat(networks.isUsed(one)).isFalse();
     }
 
-    /// Docker's manual describes this as "Customize the docker_gwbridge interface".
+    /// Verifies that creating the network `docker_gwbridge` sets the gateway bridge's subnet. Docker's manual
+    /// describes this as "Customize the docker_gwbridge interface".
     @Test
     void aUserCanChooseTheGatewayBridgesSubnet() throws IOException {
         LocalNetworks networks = LocalNetworks.withoutDataplane(directory);

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Verifies how the subnets and gateways of a new host-local network are allocated and validated.
 class SubnetsTest {
     private static final String ID = "0123456789abcdef".repeat(4);
 

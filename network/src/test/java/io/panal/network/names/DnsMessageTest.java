@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Verifies the parsing of DNS queries, and the encoding of the responses.
 class DnsMessageTest {
     private static final String HEADER = "004d01000001000000000000";
     private static final String HEADER_WITH_OPTIONS = "004d01000001000000000001";

@@ -19,11 +19,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// One resolver serves all tasks of a node, including hostile ones.
+/// Verifies that hostile tasks cannot exhaust the TCP connections or the memory of the DNS resolver, which all
+/// tasks of a node share.
 @Timeout(60)
 class ResolverTest {
     private static final int TIMEOUT_MILLIS = 10_000;
-    /// An operation that name servers refuse, so that the test needs none.
+    /// A DNS message with an opcode that name servers reject, so that the test needs no upstream server.
     private static final byte[] QUERY = {0, 1, 0x10, 0, 0, 1, 0, 0, 0, 0, 0, 0, 1, 'a', 0, 0, 1, 0, 1};
 
     private final List<Socket> clients = new ArrayList<>();

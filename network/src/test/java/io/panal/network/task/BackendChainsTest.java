@@ -9,6 +9,8 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
+/// Verifies that [BackendChains] gives each backend of a load balancer a single slot, and changes few slots when a
+/// backend changes.
 class BackendChainsTest {
     private static List<InetAddress> backends(int from, int to) {
         return IntStream.range(from, to)

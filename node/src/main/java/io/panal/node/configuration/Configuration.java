@@ -16,34 +16,34 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.databind.node.StringNode;
 
-/// The daemon's configuration: its flags and its file in one object.
+/// The daemon's raw settings, merged from the command-line flags and `daemon.json`.
 ///
-/// @param values the values by the names of [Keys], each in its key's form
+/// @param values the JSON values by the names in [Keys], each with the key's type
 public record Configuration(ObjectNode values) {
-    /// The default path of the file.
+    /// The default path of the daemon's configuration file.
     public static final Path FILE = Path.of("/etc/panal/daemon.json");
 
-    /// Like dockerd, combines the runtimes of the file with those of the flags.
+    /// The only key that may be set both by flags and in the file. The values are merged, as in dockerd.
     private static final String RUNTIMES = "runtimes";
 
-    /// The command line, which stays the same when the file changes.
+    /// The daemon's command-line arguments, which stay the same across reloads of the configuration file.
     ///
-    /// @param flags values by [Key#flag], in their order on the command line
-    /// @param file file that the user named
+    /// @param flags the values by [Key#flag], in command-line order
+    /// @param file the configuration file that the user specified, if any
     public record CommandLine(Map<String, List<String>> flags, Optional<Path> file) {
         public CommandLine {
             flags = Map.copyOf(flags);
         }
 
-        /// Path of the file to read.
+        /// Returns the configuration file to read: the user's choice, or the default path.
         public Path configFile() {
             return file.orElse(FILE);
         }
 
-        /// Reads the file and combines it with the flags.
+        /// Reads the configuration file, and merges the content with the flags.
         ///
-        /// @throws IOException for a key that is unknown, misspelt, refused or set twice, with a message for
-        ///   the user
+        /// @throws IOException if a key is unknown, malformed, unsupported or set in both places, with a
+        ///     message for the user
         public Configuration read() throws IOException {
             ObjectNode flagValues = parseFlags();
             ObjectNode merged = ConfigurationFile.read(configFile(), file.isPresent());
@@ -76,7 +76,7 @@ public record Configuration(ObjectNode values) {
             return read;
         }
 
-        /// Whether runtimes of the same name are the same program in both.
+        /// Returns whether each runtime that is defined both by a flag and in the file has the same path.
         private static boolean areRuntimesConsistent(ObjectNode fromFlags, ObjectNode fromFile) {
             return fromFlags.properties().stream()
                     .allMatch(runtime -> !fromFile.has(runtime.getKey())
@@ -85,6 +85,7 @@ public record Configuration(ObjectNode values) {
                                     .equals(runtime.getValue().path("path")));
         }
 
+        /// Converts the flags to a JSON object in the format of `daemon.json`.
         private ObjectNode parseFlags() throws IOException {
             ObjectNode flagValues = JsonMapper.shared().createObjectNode();
             for (Key key : Keys.ALL) {
@@ -104,7 +105,7 @@ public record Configuration(ObjectNode values) {
         }
     }
 
-    /// A configuration without values.
+    /// Returns an empty configuration, in which all defaults apply.
     public static Configuration none() {
         return new Configuration(JsonNodeFactory.instance.objectNode());
     }
@@ -119,7 +120,7 @@ public record Configuration(ObjectNode values) {
         }
     }
 
-    /// Warnings for the log about settings that have no effect here.
+    /// Returns a log message for each configured Docker setting that has no effect in Panal.
     public List<String> ignoredSettingWarnings() {
         return values.properties().stream()
                 .map(value -> Map.entry(Keys.find(value.getKey()).orElseThrow(), value.getValue()))
@@ -132,7 +133,7 @@ public record Configuration(ObjectNode values) {
                 .toList();
     }
 
-    /// Names of the keys whose values differ.
+    /// Returns the sorted names of the settings whose values differ between the two configurations.
     public List<String> differences(Configuration other) {
         var names = new TreeSet<String>();
         values.propertyNames().forEach(names::add);
@@ -144,32 +145,37 @@ public record Configuration(ObjectNode values) {
                 .toList();
     }
 
+    /// Returns whether a setting is present, as a flag or in the file.
     public boolean has(String key) {
         return values.has(key);
     }
 
+    /// Returns a setting's raw JSON value, or a missing node if unset.
     public JsonNode value(String key) {
         return values.path(key);
     }
 
-    /// Returns empty if the key is not set or its text is empty.
+    /// Returns a string setting, or empty if the setting is unset or an empty string.
     public Optional<String> text(String key) {
         return Optional.of(values.path(key).asString("")).filter(text -> !text.isEmpty());
     }
 
+    /// Returns a boolean setting, or the default value if unset.
     public boolean isOn(String key, boolean defaultValue) {
         return values.path(key).asBoolean(defaultValue);
     }
 
+    /// Returns the strings of a list setting, or an empty list if unset.
     public List<String> list(String key) {
         return values.path(key).valueStream().map(element -> element.asString("")).toList();
     }
 
+    /// Returns the entries of a setting with string values, or an empty map if unset.
     public Map<String, String> map(String key) {
         return toStringMap(values.path(key));
     }
 
-    /// Converts an object with text values to a map.
+    /// Converts a JSON object with string values to a sorted map.
     public static Map<String, String> toStringMap(JsonNode object) {
         Map<String, String> texts = new TreeMap<>();
         object.properties()
@@ -177,8 +183,10 @@ public record Configuration(ObjectNode values) {
         return texts;
     }
 
-    /// @return bytes; 0 if the key is not set
-    /// @throws IOException if the value is no size
+    /// Parses a size setting, such as `64M`.
+    ///
+    /// @return the size in bytes; 0 if unset
+    /// @throws IOException if the value is not a size
     public long bytes(String key) throws IOException {
         JsonNode value = values.path(key);
         String text = value instanceof StringNode word ? word.stringValue() : value.asString("0");

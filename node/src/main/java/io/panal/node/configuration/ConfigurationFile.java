@@ -17,16 +17,18 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Reads `daemon.json`, an object with [Keys].
+/// Parses `daemon.json`, and validates the names and types against [Keys].
 final class ConfigurationFile {
-    /// Docker's file may group proxies in an object.
+    /// The name of the nested object in which Docker's `daemon.json` may group the proxy settings.
     private static final String PROXIES = "proxies";
 
     private ConfigurationFile() {}
 
-    /// @param isRequired whether a user named the file; otherwise it may be missing
-    /// @return its values, each in its key's form
-    /// @throws IOException naming the file, the position and the mistake
+    /// Parses and validates a configuration file.
+    ///
+    /// @param isRequired whether the user named the file; otherwise a missing file counts as empty
+    /// @return the settings, each with the key's type
+    /// @throws IOException with the file, the position and the error
     static ObjectNode read(Path file, boolean isRequired) throws IOException {
         String text;
         try {
@@ -76,6 +78,7 @@ final class ConfigurationFile {
         return text.lines().findFirst().orElse("");
     }
 
+    /// Moves the nested proxy settings to the top level, and removes null values.
     private static ObjectNode normalize(ObjectNode values) {
         if (values.get(PROXIES) instanceof ObjectNode proxies) {
             values.remove(PROXIES);

@@ -17,11 +17,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 import tools.jackson.databind.JsonNode;
 
-/// Defaults for containers, from the daemon's settings.
+/// Parses the daemon settings that provide defaults for containers.
 final class ContainerSettings {
-    /// Name resolution like the host's.
+    /// The DNS settings without any override, with which containers resolve names like the host.
     static final NamesPlan HOST_DNS = NamesPlan.of("");
 
+    /// A dummy container for validating the log options at startup.
     private static final LogDriverOptions.ContainerMetadata SAMPLE_CONTAINER =
             new LogDriverOptions.ContainerMetadata("0".repeat(64), "name", "image", "id", Map.of(), List.of());
 
@@ -30,7 +31,9 @@ final class ContainerSettings {
 
     private ContainerSettings() {}
 
-    /// @param resolvers file that lists the DNS servers of containers
+    /// Parses the container defaults: logging, ulimits, shared memory, init, CDI directories and runtimes.
+    ///
+    /// @param resolvers the `resolv.conf` with the containers' DNS servers
     static ContainerDefaults defaults(Configuration configuration, Path resolvers) throws IOException {
         long sharedMemory = configuration.bytes("default-shm-size");
         return new ContainerDefaults(
@@ -44,7 +47,8 @@ final class ContainerSettings {
                 runtimes(configuration));
     }
 
-    /// An empty text means "no directories", as in dockerd.
+    /// Returns the CDI specification directories from `cdi-spec-dirs`, or the defaults. An empty string means no
+    /// directories, as in dockerd.
     private static List<Path> deviceDirectories(Configuration configuration) {
         List<String> named = configuration.list("cdi-spec-dirs");
         return named.isEmpty()
@@ -67,7 +71,7 @@ final class ContainerSettings {
         return runtimes;
     }
 
-    /// A runtime is the path of a program or the name of a containerd shim.
+    /// Validates an entry of `runtimes`, and returns the executable's path or the containerd shim's name.
     private static String parseRuntime(String name, JsonNode runtime) throws IOException {
         String path = runtime.path(RUNTIME_PATH_KEY).asString("");
         String shim = runtime.path(RUNTIME_TYPE_KEY).asString("");
@@ -91,8 +95,8 @@ final class ContainerSettings {
         return path + shim;
     }
 
-    /// Checks the log options at the start, so that a mistake does not first appear when a user creates a
-    /// container.
+    /// Parses the default log driver and options. Validates the options at startup, so that an error does not
+    /// first appear when a user creates a container.
     private static LogDriverOptions parseLogOptions(Configuration configuration) throws IOException {
         var options = new LogDriverOptions(configuration.text("log-driver").orElse(""), configuration.map("log-opts"));
         try {
@@ -134,7 +138,7 @@ final class ContainerSettings {
                 configuration.list("dns"), configuration.list("dns-search"), configuration.list("dns-opts"));
     }
 
-    /// Returns the path below the root of the control groups.
+    /// Returns `cgroup-parent` as an absolute path in the cgroup hierarchy, or empty if unset or `/`.
     static Optional<String> cgroupParent(Configuration configuration) throws IOException {
         Optional<String> group = configuration.text("cgroup-parent").map(text -> "/" + text.replaceAll("^/+|/+$", ""));
         if (group.isPresent() && List.of(group.get().split("/")).contains("..")) {

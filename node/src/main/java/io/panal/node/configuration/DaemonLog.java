@@ -16,17 +16,20 @@ import java.util.logging.Logger;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/// The daemon's own log on standard error, one line for each event.
+/// Configures the daemon's log on stderr, with a line for each event.
 ///
-/// @param level least level that is written
-/// @param isJson whether a line is an object with `time`, `level` and `msg`, like dockerd's `--log-format json`
+/// @param level the lowest level that is written
+/// @param isJson whether each line is an object with `time`, `level` and `msg`, like dockerd's `--log-format json`
 public record DaemonLog(Level level, boolean isJson) {
     private static final Logger ROOT_LOGGER = Logger.getLogger("");
-    /// Kept in a field, because the logging system drops loggers without references.
+    /// The parent of all Panal loggers. Kept in a field, because the logging framework discards unreferenced
+    /// loggers.
     private static final Logger PANAL_LOGGER = Logger.getLogger("io.panal");
 
     private static final Path STDERR = Path.of("/proc/self/fd/2");
 
+    /// Parses the settings `log-level`, `log-format` and `debug`.
+    ///
     /// @throws IOException if the level or the format is unknown
     static DaemonLog of(Configuration configuration) throws IOException {
         String named = configuration.text("log-level").orElse("info");
@@ -46,7 +49,7 @@ public record DaemonLog(Level level, boolean isJson) {
         return new DaemonLog(configuration.isOn("debug", false) ? Level.FINE : level, format.equals("json"));
     }
 
-    /// Applies this to the whole process. Libraries log at INFO and above at most.
+    /// Installs this log level and format for the whole process. Libraries never log below INFO.
     public void apply() {
         for (Handler handler : ROOT_LOGGER.getHandlers()) {
             ROOT_LOGGER.removeHandler(handler);
@@ -59,7 +62,7 @@ public record DaemonLog(Level level, boolean isJson) {
         PANAL_LOGGER.setLevel(level);
     }
 
-    /// Whether standard error leads to systemd's journal, which adds its own time. Source: systemd.exec(5).
+    /// Returns whether stderr is connected to systemd's journal, which adds timestamps. Source: systemd.exec(5).
     private static boolean isJournal() {
         String named = System.getenv().getOrDefault("JOURNAL_STREAM", "");
         try {
@@ -90,7 +93,7 @@ public record DaemonLog(Level level, boolean isJson) {
         return message + "\n" + trace.toString().stripTrailing();
     }
 
-    /// `2026-01-31T12:00:00.123Z info  daemon ready took=PT0.9S`
+    /// Formats log records as plain lines, such as `2026-01-31T12:00:00.123Z info daemon ready took=PT0.9S`.
     private static final class TextFormatter extends Formatter {
         @Override
         public String format(LogRecord record) {
@@ -99,7 +102,8 @@ public record DaemonLog(Level level, boolean isJson) {
         }
     }
 
-    /// Begins each line with its priority, for `journalctl -p`. Source: sd-daemon(3).
+    /// Formats log records for systemd's journal, prefixing each line with the priority for `journalctl -p`.
+    /// Source: sd-daemon(3).
     private static final class JournalFormatter extends Formatter {
         @Override
         public String format(LogRecord record) {
@@ -114,6 +118,7 @@ public record DaemonLog(Level level, boolean isJson) {
         }
     }
 
+    /// Formats each log record as a line of JSON with `level`, `msg` and `time`.
     private static final class JsonFormatter extends Formatter {
         @Override
         public String format(LogRecord record) {

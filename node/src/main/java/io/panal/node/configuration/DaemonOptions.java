@@ -13,13 +13,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The daemon's options, read from its [Configuration] and grouped by the part that uses them.
+/// The daemon's validated options, parsed from the [Configuration] and grouped by component.
 ///
-/// @param names DNS servers, search domains and options for containers, instead of the host's
-/// @param containers defaults for containers
-/// @param networks defaults for this host's networks
-/// @param mayRoute whether the host may forward strangers' packets
-/// @param reservedMemoryBytes kept back from containers; empty for the default
+/// @param names the DNS servers, search domains and options that replace the host's settings in containers
+/// @param containers the defaults for containers
+/// @param networks the defaults for host-local networks
+/// @param mayRoute whether the host may forward packets of untrusted hosts
+/// @param reservedMemoryBytes the memory withheld from containers; empty for the default
 /// @param swarm this node's options in a swarm
 public record DaemonOptions(
         Directories directories,
@@ -31,7 +31,9 @@ public record DaemonOptions(
         boolean mayRoute,
         Optional<Long> reservedMemoryBytes,
         NodeOptions swarm) {
-    /// @throws IOException naming the invalid setting, with a message for the user
+    /// Validates a configuration, and fills in the defaults.
+    ///
+    /// @throws IOException with a message for the user that names the invalid setting
     static DaemonOptions of(Configuration configuration) throws IOException {
         Path run = Path.of(configuration.text("exec-root").orElse("/run/panal"));
         NamesPlan names = ContainerSettings.parseDnsSettings(configuration);
@@ -55,16 +57,20 @@ public record DaemonOptions(
                 NodeSettings.options(configuration));
     }
 
-    /// @param data directory that must survive a reboot; not on an overlay file system
-    /// @param run directory for sockets and files that need not survive a reboot
-    /// @param pidFile file for the process id, if wanted
-    /// @param cgroupParent parent of the containers' control groups
+    /// The daemon's locations in the file system and in the cgroup hierarchy.
+    ///
+    /// @param data the data root, which must survive a reboot and must not be on overlayfs
+    /// @param run the exec root, for sockets and files that need not survive a reboot
+    /// @param pidFile the PID file, if configured
+    /// @param cgroupParent the parent of the containers' cgroups
     public record Directories(Path data, Path run, Optional<Path> pidFile, String cgroupParent) {}
 
-    /// @param hosts addresses of the API: `unix:///run/panal/docker.sock`, `tcp://0.0.0.0:2376`, `fd://`
-    /// @param tls the TLS settings for the TCP sockets; without it they are unencrypted, as with dockerd
-    /// @param group name of the group that may use the unix socket
-    /// @param metrics an extra address for metrics; the API's own sockets always serve them
+    /// The addresses on which the daemon serves the Engine API and metrics.
+    ///
+    /// @param hosts the API addresses, such as `unix:///run/panal/docker.sock`, `tcp://0.0.0.0:2376` or `fd://`
+    /// @param tls the TLS files for TCP sockets; if empty, TCP is unencrypted, as with dockerd
+    /// @param group the name of the group that may use the Unix socket
+    /// @param metrics an additional address for metrics, which the API sockets always serve too
     public record Sockets(
             List<String> hosts, Optional<TlsFiles> tls, String group, Optional<InetSocketAddress> metrics) {
         public Sockets {
@@ -72,16 +78,20 @@ public record DaemonOptions(
         }
     }
 
-    /// PEM files: the authority that signs clients' certificates, this server's certificate, and its key.
+    /// The PEM files for serving the Engine API over TLS.
+    ///
+    /// @param authority the certificate of the CA that signs client certificates
+    /// @param certificate the server's certificate
+    /// @param key the server's private key
     public record TlsFiles(Path authority, Path certificate, Path key) {}
 
-    /// How images are pulled.
+    /// The settings for pulling and retaining images.
     ///
-    /// @param insecure registries that need no valid certificate: hosts and address ranges
-    /// @param mirrors URLs of mirrors of Docker Hub
-    /// @param makesImages whether to build well-known images from Debian's packages if no registry answers
-    /// @param proxies the proxies, by the names of their variables, such as `HTTP_PROXY`
-    /// @param budget the budget for pulled images that nothing needs any more
+    /// @param insecure the hosts and address ranges of registries that need no valid certificate
+    /// @param mirrors the URLs of Docker Hub mirrors
+    /// @param makesImages whether to build well-known images from Debian packages if no registry responds
+    /// @param proxies the proxy settings by environment variable, such as `HTTP_PROXY`
+    /// @param budget the limits for keeping pulled images that are no longer used
     public record Registries(
             List<String> insecure,
             List<String> mirrors,

@@ -3,21 +3,23 @@ package io.panal.node.configuration;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 
-/// A setting of the daemon.
+/// The definition of a daemon setting.
 ///
-/// @param name name in the file, such as `labels`
-/// @param flag name of the flag without dashes, such as `label`
-/// @param about what it does; or why it has no effect; or why it is refused, and what to do instead
-/// @param harmless values of a refused key that are accepted because they change nothing, as JSON
+/// @param name the key in `daemon.json`, such as `labels`
+/// @param flag the flag name without dashes, such as `label`
+/// @param about the help text: the effect, the reason for ignoring the setting, or the reason for rejection with
+///     an alternative
+/// @param harmless the JSON values of an unsupported setting that are accepted because nothing changes
 public record Key(String name, String flag, SettingType form, Treatment treatment, String about, List<String> harmless) {
-    /// How the daemon treats a key.
+    /// The level of support that the daemon has for a setting.
     public enum Treatment {
+        /// Takes effect when the daemon starts.
         HONOURED,
-        /// Like HONOURED, and SIGHUP reloads it.
+        /// Takes effect when the daemon starts, and again on SIGHUP.
         RELOADED,
-        /// Accepted with a warning in the log, because it has no effect here.
+        /// Marks a setting without effect in Panal, which is accepted with a warning in the log.
         IGNORED,
-        /// Refused, because its user relies on it.
+        /// Marks an unsupported setting that is rejected, because the user would rely on the missing effect.
         REFUSED
     }
 
@@ -25,6 +27,8 @@ public record Key(String name, String flag, SettingType form, Treatment treatmen
         harmless = List.copyOf(harmless);
     }
 
+    /// Returns whether a value of an unsupported setting can be accepted, because the value is empty or requests
+    /// Panal's behaviour.
     boolean isHarmless(JsonNode value) {
         return (value.isEmpty() && value.isContainer()) || harmless.contains(value.toString());
     }

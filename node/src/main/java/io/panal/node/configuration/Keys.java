@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 
-/// All settings: Docker's, and a few of Panal's own.
+/// Lists all daemon settings: Docker's settings, and a few that are specific to Panal.
 ///
-/// Source of names, flags and forms: dockerd 28.5 as observed (`--help`, `--validate`).
+/// Source of names, flags and types: dockerd 28.5 as observed (`--help`, `--validate`).
 public final class Keys {
-    /// Name, form, effect. A slash separates the flag's name if it differs; a star means that SIGHUP reloads the
-    /// key.
+    /// The table of supported settings, with the columns name, type and help text. A slash introduces a differing
+    /// flag name, and a star marks a setting that SIGHUP reloads.
     private static final String HONOURED = """
             bip | TEXT | Address of the default network's bridge, with its subnet: 10.1.0.1/16
             cdi-spec-dirs/cdi-spec-dir | LIST | Directories where vendors describe devices for docker run --device and --gpus (default "/etc/cdi", "/var/run/cdi")
@@ -69,7 +69,7 @@ public final class Keys {
             tlsverify | SWITCH | TLS on TCP sockets; clients show a certificate
             """;
 
-    /// Name, form, why it has no effect.
+    /// The table of Docker settings that are accepted without effect, with the columns name, type and reason.
     private static final String IGNORED = """
             api-cors-header | TEXT | Docker has removed this option
             builder | OBJECT | docker builder prune empties the build cache
@@ -92,7 +92,7 @@ public final class Keys {
             userland-proxy-path | TEXT | published ports need no proxy
             """;
 
-    /// Name, form, harmless values, what to do instead.
+    /// The table of Docker settings that are rejected, with the columns name, type, tolerated values and remedy.
     private static final String REFUSED = """
             allow-direct-routing | SWITCH | false | a container's own address is for this host; publish its port
             authorization-plugins/authorization-plugin | LIST | | there are no plugins, and requests would go unchecked; use TLS with tlsverify
@@ -118,7 +118,7 @@ public final class Keys {
             userns-remap | TEXT | "" | containers have the host's users; run them with docker run --user
             """;
 
-    /// Sorted by name.
+    /// The definitions of all daemon settings, sorted by name.
     public static final List<Key> ALL = parseTables();
 
     private Keys() {}
@@ -146,7 +146,7 @@ public final class Keys {
                 harmless.isBlank() ? List.of() : List.of(harmless.split(" ", -1)));
     }
 
-    /// Finds a key by its name in the file.
+    /// Finds a setting by the name used in `daemon.json`.
     public static Optional<Key> find(String name) {
         return ALL.stream().filter(key -> key.name().equals(name)).findFirst();
     }
@@ -155,7 +155,7 @@ public final class Keys {
         return ALL.stream().map(Key::name).toList();
     }
 
-    /// A key's value for a message: a proxy's address may contain a password.
+    /// Formats a setting's value for a message, masking any password in a proxy URL.
     static String formatValue(String key, JsonNode value) {
         return key.endsWith("-proxy") ? Proxies.maskCredentials(value.toString()) : value.toString();
     }

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Reads the settings of the API's sockets.
+/// Parses the daemon settings for the Engine API's sockets, TLS and the metrics address.
 final class ListenerSettings {
     private static final Pattern ADDRESS = Pattern.compile("(unix|tcp|fd)://(.*)");
     private static final Pattern HOST_AND_PORT = Pattern.compile("\\[?([^\\[\\]]*?)]?:([0-9]{1,5})");
@@ -48,7 +48,8 @@ final class ListenerSettings {
         return "unix://" + run.resolve("docker.sock");
     }
 
-    /// Completes an address like dockerd: with the default socket, and with port 2376, or 2375 without TLS.
+    /// Validates a `--host` address, and fills in defaults like dockerd: the default Unix socket, or port 2376
+    /// with TLS and 2375 without.
     private static String normalizeHost(String text, Path run, boolean usesTls) throws IOException {
         Matcher address = ADDRESS.matcher(text);
         if (!address.matches()) {

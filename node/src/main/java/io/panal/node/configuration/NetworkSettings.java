@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 
-/// Reads the settings of this host's own networks.
+/// Parses the daemon settings for host-local networks and the default bridge.
 final class NetworkSettings {
     private static final int MTU_MIN = 68;
     private static final int MTU_MAX = 65_535;
@@ -44,6 +44,7 @@ final class NetworkSettings {
         return pools.isEmpty() ? AddressPools.DEFAULT : new AddressPools(pools);
     }
 
+    /// Parses the default bridge's settings `icc`, `ip-masq`, `ip` and `mtu`.
     private static NetworkDefaults.Traffic traffic(Configuration configuration) throws IOException {
         NetworkDefaults.Traffic defaults = NetworkDefaults.Traffic.DOCKER;
         int mtu = configuration.value("mtu").asInt(0);
@@ -61,7 +62,7 @@ final class NetworkSettings {
                 mtu == 0 ? defaults.mtu() : mtu);
     }
 
-    /// Reads the bridge's address with its subnet, and the range for containers; either may be set alone.
+    /// Builds the default network's IPv4 subnet from `bip` and `fixed-cidr`. Either setting may be used alone.
     private static Optional<NetworkRequest.Subnet> parseIpv4Subnet(Configuration configuration) throws IOException {
         Optional<Cidr> bridge = cidr(configuration, "bip", false);
         Optional<Cidr> part = cidr(configuration, "fixed-cidr", false);

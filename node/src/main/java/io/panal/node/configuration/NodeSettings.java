@@ -11,7 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Reads this node's options in a swarm.
+/// Parses the daemon settings that apply in a swarm: engine labels, generic resources, the advertise address and
+/// the transfer port.
 final class NodeSettings {
     private NodeSettings() {}
 
@@ -52,7 +53,8 @@ final class NodeSettings {
         return pair;
     }
 
-    /// A single number is a count; anything else names a single resource, as in dockerd.
+    /// Parses `node-generic-resources` like dockerd. A kind with a single numeric value is a count, and any other
+    /// value names an individual resource.
     private static List<GenericResource> resources(List<String> texts) throws IOException {
         Map<String, List<String>> kinds = new LinkedHashMap<>();
         for (String text : texts) {

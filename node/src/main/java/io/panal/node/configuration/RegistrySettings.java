@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// Reads the settings for pulling images.
+/// Parses the daemon settings for registries, proxies and image garbage collection.
 final class RegistrySettings {
     private static final Pattern CIDR = Pattern.compile(
             "((25[0-5]|2[0-4][0-9]|1?[0-9]?[0-9])(\\.(?!/)|(?=/))){4}/(3[0-2]|[12]?[0-9])|[0-9a-fA-F]*:[0-9a-fA-F:]*:[0-9a-fA-F]*/(12[0-8]|1[01][0-9]|[1-9]?[0-9])");
@@ -73,7 +73,8 @@ final class RegistrySettings {
         return configuration.list("registry-mirrors");
     }
 
-    /// These override the environment's proxies, as in dockerd.
+    /// Returns the effective `HTTP_PROXY`, `HTTPS_PROXY` and `NO_PROXY`. The daemon settings override the
+    /// environment variables, as in dockerd.
     private static Map<String, String> proxies(Configuration configuration) {
         Map<String, String> proxies = new HashMap<>();
         for (String name : List.of("http-proxy", "https-proxy", "no-proxy")) {

@@ -4,16 +4,16 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/// The daemon's present settings; reloads its file while it runs.
+/// Holds the daemon's current settings, and reloads the configuration file at runtime.
 public final class ReloadableSettings {
     private final Configuration.CommandLine commandLine;
     private volatile Configuration configuration;
     private volatile DaemonOptions options;
     private volatile DaemonLog log;
 
-    /// Reads and checks all settings; changes nothing.
+    /// Reads and validates all settings, without applying any.
     ///
-    /// @throws IOException with a message for the user
+    /// @throws IOException if a setting is invalid, with a message for the user
     public ReloadableSettings(Configuration.CommandLine commandLine) throws IOException {
         this.commandLine = commandLine;
         configuration = commandLine.read();
@@ -21,27 +21,30 @@ public final class ReloadableSettings {
         log = DaemonLog.of(configuration);
     }
 
-    /// Names of the settings that a reload changed.
+    /// The names of the settings that a reload changed.
     ///
-    /// @param now settings that already apply
-    /// @param later settings that apply after the daemon's next start
+    /// @param now the settings that apply immediately
+    /// @param later the settings that apply after the next daemon restart
     public record Changes(List<String> now, List<String> later) {}
 
+    /// Returns the raw settings of the last successful load.
     public Configuration configuration() {
         return configuration;
     }
 
+    /// Returns the validated daemon options of the last successful load.
     public DaemonOptions options() {
         return options;
     }
 
+    /// Returns the log level and format of the last successful load.
     public DaemonLog log() {
         return log;
     }
 
-    /// Reads the file again.
+    /// Rereads the configuration file, and returns the names of the changed settings.
     ///
-    /// @throws IOException if the file is invalid; the settings then stay as they were
+    /// @throws IOException if the file is invalid; the previous settings then remain
     public synchronized Changes reload() throws IOException {
         Configuration read = commandLine.read();
         DaemonOptions others = DaemonOptions.of(read);

@@ -9,29 +9,32 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/// The form of a key's value, in the file and as a flag.
+/// The value type of a daemon setting, which defines the syntax in `daemon.json` and on the command line.
 public enum SettingType {
-    /// true or false
+    /// A boolean value, `true` or `false`.
     SWITCH("", "true or false"),
-    /// 3
+    /// An integer value, such as `3`.
     NUMBER("int", "a number"),
-    /// "64M", or a number of bytes
+    /// A size with a unit, such as `"64M"`, or a number of bytes.
     SIZE("bytes", "a size, as \"64M\""),
-    /// "text"
+    /// A single string value, such as `"text"`.
     TEXT("string", "a text in quotes"),
-    /// ["one", "two"]
+    /// A list of strings, such as `["a", "b"]`. The flag is repeated for each element.
     LIST("list", "a list of texts, such as [\"one\", \"two\"]"),
-    /// {"name": "text"}; the flag is `name=text`
+    /// An object with string values, such as `{"name": "text"}`. The flag syntax is `name=text`.
     MAP("map", "names with texts, such as {\"name\": \"text\"}"),
-    /// {"name": true}; the flag is `name=true`, or `name`
+    /// An object with boolean values, such as `{"name": true}`. The flag syntax is `name=true` or `name`.
     SWITCHES("map", "names with true or false, such as {\"name\": true}"),
-    /// [{"base": "10.10.0.0/16", "size": 24}]; the flag is `base=10.10.0.0/16,size=24`
+    /// A list of address pools, such as `[{"base": "10.10.0.0/16", "size": 24}]`. The flag syntax is
+    /// `base=10.10.0.0/16,size=24`.
     POOLS("pool-options", "a list of pools, such as [{\"base\": \"10.10.0.0/16\", \"size\": 24}]"),
-    /// {"nofile": {"Name": "nofile", "Soft": 1024, "Hard": 2048}}; the flag is `nofile=1024:2048`
+    /// An object of ulimits, such as `{"nofile": {"Name": "nofile", "Soft": 1024, "Hard": 2048}}`. The flag syntax
+    /// is `nofile=1024:2048`.
     ULIMITS("ulimit", "limits by name, such as {\"nofile\": {\"Name\": \"nofile\", \"Soft\": 1024, \"Hard\": 2048}}"),
-    /// {"bridge": {"option": "text"}}; the flag is `bridge=option=text`
+    /// An object of options by driver, such as `{"bridge": {"option": "text"}}`. The flag syntax is
+    /// `bridge=option=text`.
     DRIVER_OPTIONS("mapmap", "options by driver, such as {\"bridge\": {\"option\": \"text\"}}"),
-    /// {"name": {...}}; the flag is `name=path`
+    /// An arbitrary JSON object, such as `{"name": {...}}`. The flag syntax is `name=path`.
     OBJECT("map", "an object, as {\"name\": ...}");
 
     private final String flagType;
@@ -42,12 +45,12 @@ public enum SettingType {
         this.description = description;
     }
 
-    /// Name of the type on the command line, such as `int` or `list`; empty for a switch.
+    /// Returns the type name that the command line shows for a flag, such as `int` or `list`; empty for a boolean.
     public String flagType() {
         return flagType;
     }
 
-    /// Description for an error message.
+    /// Returns a description of the expected value, for error messages.
     String description() {
         return description;
     }
@@ -82,10 +85,11 @@ public enum SettingType {
         return value.path("Soft").isIntegralNumber() && value.path("Hard").isIntegralNumber();
     }
 
-    /// Converts flags to the form in the file.
+    /// Converts a flag's values to the JSON that `daemon.json` would contain. For scalar types the last value
+    /// wins.
     ///
-    /// @param words values in their order on the command line; at least one
-    /// @throws IllegalArgumentException if a value does not have this form
+    /// @param words the values in command-line order; must not be empty
+    /// @throws IllegalArgumentException if a value has the wrong syntax
     JsonNode parseFlags(List<String> words) {
         JsonNodeFactory nodes = JsonNodeFactory.instance;
         return switch (this) {
@@ -125,6 +129,7 @@ public enum SettingType {
         return pool;
     }
 
+    /// Parses a `name=value` flag according to this type, and adds the entry to the object.
     private void putEntry(ObjectNode object, String flagValue) {
         int equals = flagValue.indexOf('=');
         String name = equals < 0 ? flagValue : flagValue.substring(0, equals);

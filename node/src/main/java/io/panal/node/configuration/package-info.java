@@ -1,7 +1,7 @@
-/// Reads the daemon's settings: dockerd's flags and its file `daemon.json`. Start at [Configuration]; [Keys] lists
-/// all settings.
+/// Parses the daemon's settings, from dockerd's flags and from `daemon.json`. Start at [Configuration]; [Keys]
+/// lists all settings.
 ///
-/// **Invariant:** reading and checking values changes nothing; the daemon applies them.
+/// **Invariant:** parsing and validating have no side effects; the daemon applies the values.
 @NullMarked
 package io.panal.node.configuration;
 

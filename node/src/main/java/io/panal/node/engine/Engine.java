@@ -97,11 +97,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The Docker Engine API of this node: a [Handler] for any number of sockets.
+/// Implements this node's Docker Engine API, as a [Handler] that can serve any number of sockets.
 public final class Engine implements Handler, AutoCloseable {
-    /// What the engine needs for the cluster's half.
+    /// The dependencies of the Engine API's cluster endpoints.
     ///
-    /// @param registries client for requests to registries
+    /// @param registries the client for requests to image registries
     public record Parts(
             EngineFacts facts,
             Swarm swarm,
@@ -114,7 +114,7 @@ public final class Engine implements Handler, AutoCloseable {
             EventFeed events,
             RegistryClient registries) {}
 
-    /// What the engine needs for this host's half.
+    /// The dependencies of the Engine API's endpoints for this host's containers, images and volumes.
     public record Host(
             ContainerServices services,
             LocalImages images,
@@ -136,6 +136,8 @@ public final class Engine implements Handler, AutoCloseable {
     private final InvitationCalls invitations;
     private final BackupCalls backups;
 
+    /// Registers all API routes, removes leftovers of earlier uploads and builds, and starts supervising container
+    /// restarts.
     public Engine(Parts parts, Host host) throws IOException {
         ContainerServices shared = host.services();
         var services = new ServiceImages(parts.swarm(), host.images());
@@ -232,7 +234,7 @@ public final class Engine implements Handler, AutoCloseable {
         containers.supervise(starts);
     }
 
-    /// Headers of every answer of an Engine API.
+    /// Returns the HTTP headers that every Engine API response includes, for the given Panal version.
     public static Map<String, String> headers(String version) {
         return Map.of(
                 "Api-Version",
@@ -245,12 +247,13 @@ public final class Engine implements Handler, AutoCloseable {
                 "Panal/%s (linux)".formatted(version));
     }
 
-    /// Answers only `/metrics` and `/healthz`.
+    /// Returns a handler that serves only `/metrics` and `/healthz`.
     public Handler metricsHandler() {
         return metrics.publicHandler();
     }
 
-    /// Answers managers' requests about this node's tasks.
+    /// Returns the handler for requests that managers relay to this node. Allows only requests about task
+    /// containers and this node's audit log.
     public Handler tasksHandler() {
         return createHandler(gate::admitRelayed, (route, call, endpoint) -> {
             if (!remote.isAboutTask(call) && !Operation.of(route).equals(Optional.of(Operation.AUDIT_OF_NODE))) {
@@ -261,11 +264,13 @@ public final class Engine implements Handler, AutoCloseable {
         });
     }
 
+    /// Returns the listener on which a manager serves the Engine API to users with keys.
     public UserPort users() {
         return users;
     }
 
-    /// What keeps this node from serving users, or from recording requests.
+    /// Updates the users' API listener, and returns warnings if that port cannot be served or the audit log cannot
+    /// be written.
     public List<Condition> conditions() {
         boolean _ = users.reconcile();
         Optional<Condition> ofPort = users.problem()
@@ -277,7 +282,7 @@ public final class Engine implements Handler, AutoCloseable {
         return Stream.concat(ofPort.stream(), ofDisk.stream()).toList();
     }
 
-    /// Stops restarting containers, and ends builds.
+    /// Stops the users' listener, container restarts, builds, invitations and scheduled backups.
     @Override
     public void close() {
         users.close();
@@ -292,6 +297,7 @@ public final class Engine implements Handler, AutoCloseable {
         createHandler(gate::admitAdministrator, this::dispatch).handle(exchange);
     }
 
+    /// Returns a handler that passes each routed request through access control, and then to the dispatcher.
     private Handler createHandler(Router.Interceptor accessControl, Router.Interceptor dispatcher) {
         return exchange -> router.handle(
                 exchange,
@@ -299,6 +305,8 @@ public final class Engine implements Handler, AutoCloseable {
                         route, call, allowed -> respond(allowed, admitted -> dispatcher.intercept(route, admitted, endpoint))));
     }
 
+    /// Sends an authorized request to the cluster API, to the node of the addressed task, or to the local
+    /// endpoint.
     private void dispatch(String route, Call call, Endpoint endpoint) throws IOException {
         if (Caller.current().nonAdminUser().isPresent()
                 && Operation.of(route).orElseThrow().place() == Operation.Place.BOTH) {
@@ -308,6 +316,7 @@ public final class Engine implements Handler, AutoCloseable {
         }
     }
 
+    /// Invokes an endpoint, and translates domain exceptions into HTTP errors.
     private static void respond(Call call, Endpoint endpoint) throws IOException {
         try {
             endpoint.respond(call);

@@ -1,8 +1,11 @@
-/// The Engine API, as used by the stock docker client: requests about this host are answered here, and requests about
-/// the cluster go to core. Start at [Engine]; each class `...Calls` in the packages below answers one group
-/// of paths. `ClusterCalls` passes on every path of the cluster that has no class here.
+/// Serves the Engine API for the stock Docker client. Requests about this host are handled here, and requests
+/// about the cluster are passed to `core`.
 ///
-/// **Invariant:** converts requests to calls and results to Docker's answers; decides nothing about the cluster.
+/// Start at [Engine]. Each `...Calls` class in the subpackages handles a group of paths, and `ClusterCalls`
+/// forwards all cluster paths that have no class here.
+///
+/// **Invariant:** converts requests to method calls and results to Docker's responses; decides nothing about the
+/// cluster.
 @NullMarked
 package io.panal.node.engine;
 

@@ -19,7 +19,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// Carries out the [AlertPlan] of one receiver during one term. A receiver that is down holds up only its own thread.
+/// Sends the alerts of an [AlertPlan] to one webhook receiver, during one Raft term of the leader. Each sender has
+/// a thread, so a receiver that is down delays no other receiver.
 final class AlertSender {
     private static final System.Logger LOG = System.getLogger(AlertSender.class.getName());
 
@@ -41,7 +42,7 @@ final class AlertSender {
         plan = new AlertPlan(new Receiver(secret), Duration.ZERO);
     }
 
-    /// Returns when the term has ended, or the receiver was removed.
+    /// Sends due alerts every three seconds, until the leader's term ends or the receiver is removed.
     void run() {
         try {
             for (Optional<Receiver> receiver = receiver(); receiver.isPresent(); receiver = receiver()) {
@@ -53,6 +54,8 @@ final class AlertSender {
         }
     }
 
+    /// Returns the receiver from the cluster state; empty if the receiver was removed or the leader's term has
+    /// ended.
     private Optional<Receiver> receiver() {
         return role.view().alertSecrets().stream()
                 .filter(stored -> stored.id().equals(secret) && term > 0 && role.term() == term)
@@ -72,7 +75,9 @@ final class AlertSender {
         storeDeliveryState();
     }
 
-    /// @return why it has not arrived
+    /// Sends a test alert to the receiver.
+    ///
+    /// @return the reason why the delivery failed; empty on success
     synchronized Optional<String> sendTest() {
         Optional<Receiver> receiver = receiver();
         AlertMessage test = AlertMessage.test(Instant.now());
@@ -88,7 +93,10 @@ final class AlertSender {
         }
     }
 
-    /// @param recordedMessage what the plan counts as sent
+    /// Posts a message to the receiver's webhook, and records the result in the plan.
+    ///
+    /// @param recordedMessage the message that the plan records as sent
+    /// @return the reason why the delivery failed; empty on success
     private Optional<String> deliver(Receiver receiver, AlertMessage message, AlertMessage recordedMessage)
             throws InterruptedException {
         byte[] body = message.body(
@@ -106,7 +114,9 @@ final class AlertSender {
         return Optional.of(reason);
     }
 
-    /// If this fails, the next look tries again; meanwhile only another leader would send something twice.
+    /// Saves the plan's delivery state in the receiver's secret, if the state has changed.
+    ///
+    /// A failure is retried at the next poll; until then, only a new leader would send an alert twice.
     private void storeDeliveryState() throws InterruptedException {
         Optional<Receiver> stale = receiver().filter(stored -> !stored.sentAlerts().equals(plan.state()));
         if (stale.isPresent()) {

@@ -8,30 +8,34 @@ import io.panal.core.model.Service;
 import java.io.IOException;
 import java.util.List;
 
-/// The answer to `GET /panal/problems`.
+/// The current problems as seen from one node: the response to `GET /panal/problems`.
 ///
-/// @param scope `swarm`, or `node` if the rest of the swarm is unknown here
-/// @param node the node that answers; its id is empty outside a swarm
+/// @param scope the value `swarm`, or `node` if this node has no information about the rest of the swarm
+/// @param node the responding node, whose ID is empty outside a swarm
 public record Diagnosis(String scope, Problem.Subject node, List<Problem> problems) {
-    /// Gives diagnoses. Its methods block for some seconds at most, and are thread-safe.
+    /// Provides the problems and related status reports. All methods are thread-safe, and block for at most a few
+    /// seconds.
     public interface Source {
-        /// @param isFresh whether this host is checked again first
+        /// Returns the current problems of this node and, where available, of the swarm.
+        ///
+        /// @param isFresh whether to rerun this host's checks first
         Diagnosis diagnose(boolean isFresh) throws IOException, InterruptedException;
 
-        /// Asks the leader for a service's [io.panal.core.health.ScaleStatus].
+        /// Queries the leader for a service's [io.panal.core.health.ScaleStatus].
         ///
-        /// @return JSON; empty if the service does not scale by load
+        /// @return the status as JSON; empty if the service does not scale by load
         default byte[] scaling(Id<Service> service) throws IOException, InterruptedException {
             return new byte[0];
         }
 
+        /// Queries the leader for the request statistics of a service's routes.
         default List<TrafficStatus> traffic(String service) throws IOException, InterruptedException {
             return List.of();
         }
 
-        /// Has the leader send a test to a receiver of alerts.
+        /// Makes the leader send a test message to an alert receiver.
         ///
-        /// @throws IOException if it has not arrived, with the reason for the user
+        /// @throws IOException if the delivery failed, with the reason for the user
         default void testAlert(String receiver) throws IOException, InterruptedException {
             throw new IOException("this node sends no alerts");
         }
@@ -41,7 +45,8 @@ public record Diagnosis(String scope, Problem.Subject node, List<Problem> proble
         problems = List.copyOf(problems);
     }
 
-    /// Whether this node itself works. A problem elsewhere must not make a load balancer drop every node.
+    /// Returns whether the responding node is free of critical problems. A problem elsewhere does not count, or a
+    /// load balancer would drop every node.
     public boolean isNodeHealthy() {
         return problems.stream()
                 .noneMatch(problem -> problem.severity() == Severity.CRITICAL

@@ -13,22 +13,30 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// What a manager asks the leader about the swarm's health.
+/// A request from a manager to the leader about the swarm's health.
 ///
-/// Release 0.2.0 sends a text instead, and takes a record for the name of a receiver that it does not have.
+/// Release 0.2.0 sends a plain string instead, and treats a serialized record as the name of an unknown alert
+/// receiver.
 @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
 sealed interface HealthRequest {
+    /// Requests the swarm's current problems.
     record ListProblems() implements HealthRequest {}
 
+    /// Requests the autoscaling status of a service.
     record ShowScaling(Id<Service> service) implements HealthRequest {}
 
+    /// Requests the traffic statistics of a service's routes.
     record ShowTraffic(String service) implements HealthRequest {}
 
+    /// Requests a test alert to the named receiver.
     record TestReceiver(String name) implements HealthRequest {}
 
-    /// @param scaling JSON; empty if the service does not scale
-    /// @param isUnderstood always true; release 0.2.0 reads it
-    /// @param readsRecords false from release 0.2.0
+    /// The leader's response to a health request. Only the fields for that kind of request are filled.
+    ///
+    /// @param scaling the scaling status as JSON; empty if the service does not scale
+    /// @param error the reason why a test alert failed; otherwise empty
+    /// @param isUnderstood a flag that release 0.2.0 reads; always true
+    /// @param readsRecords whether the leader parses requests as records; false from release 0.2.0
     record Reply(
             List<Problem> problems,
             String scaling,
@@ -41,12 +49,16 @@ sealed interface HealthRequest {
         }
     }
 
+    /// Delivers serialized health requests to the current leader.
     interface LeaderTransport {
-        /// @return empty if there is no leader
+        /// Sends a serialized request and returns the leader's serialized response; empty if there is no
+        /// leader.
         Optional<byte[]> send(byte[] request) throws IOException, InterruptedException;
     }
 
-    /// @return empty if there is no leader
+    /// Sends this request to the leader, and retries in the string format if the leader runs release 0.2.0.
+    ///
+    /// @return the response; empty if there is no leader
     default Optional<Reply> sendTo(LeaderTransport leader) throws IOException, InterruptedException {
         Optional<Reply> reply = parseReply(leader.send(Codec.BINARY.write(this)));
         if (reply.isEmpty() || reply.get().readsRecords()) {
@@ -70,7 +82,8 @@ sealed interface HealthRequest {
         }
     }
 
-    /// At the leader: responds in the form in which it was asked.
+    /// Handles a serialized request on the leader, and responds in the matching format: records, or the format of
+    /// release 0.2.0.
     static byte[] respond(byte[] request, Function<HealthRequest, Reply> handler) {
         HealthRequest question;
         try {

@@ -25,19 +25,22 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/// Looks at this host again and again, on a thread of its own, and keeps what it has found.
+/// Runs this host's health checks periodically on a dedicated thread, and keeps the conditions found.
 final class HostChecks implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(HostChecks.class.getName());
 
-    /// With the longest delay of [ConditionHistory], a fault is named within 30 s.
+    /// The time between checks while the host is healthy. Even with the longest delay of [ConditionHistory], a
+    /// fault is reported within 30 s.
     private static final Duration HEALTHY_INTERVAL = Duration.ofSeconds(15);
 
     private static final Duration FAULTY_INTERVAL = Duration.ofSeconds(2);
+    /// The duration after which a running check is reported as hanging.
     private static final Duration CHECK_LIMIT = Duration.ofSeconds(15);
     private static final Duration REFRESH_TIMEOUT = Duration.ofSeconds(5);
 
-    /// A look at one thing; it may block.
+    /// A health check of one aspect of the host, such as the disks.
     interface Check {
+        /// Runs the check, which may block, and returns the conditions found; empty if healthy.
         List<Condition> run() throws IOException;
     }
 
@@ -49,6 +52,7 @@ final class HostChecks implements AutoCloseable {
     private final Map<Kind, Check> checks;
     private final Runnable onChange;
     private final Thread thread = LastingThreads.platform("checks").unstarted(this::run);
+    /// The thread that provides spare carrier threads for virtual threads.
     private final Thread carriers = LastingThreads.platform("carriers").unstarted(SpareCarriers::monitor);
     private volatile List<Condition> conditions = List.of();
 
@@ -62,7 +66,8 @@ final class HostChecks implements AutoCloseable {
         carriers.start();
     }
 
-    /// The conditions of the last look. If a look hangs, [StallMonitor] says so.
+    /// Returns the conditions found by the last completed run of the checks. A check that hangs is reported by
+    /// [StallMonitor].
     List<Condition> conditions() {
         return conditions;
     }
@@ -71,7 +76,7 @@ final class HostChecks implements AutoCloseable {
         checkRequests.release();
     }
 
-    /// Waits some seconds for the end of the next look.
+    /// Requests a run of the checks, and waits at most five seconds for the next run to finish.
     void checkAndWait() throws InterruptedException {
         long seen = checksFinished.count();
         requestCheck();
@@ -100,7 +105,7 @@ final class HostChecks implements AutoCloseable {
         }
     }
 
-    /// What cannot be checked twice in a row is not ok.
+    /// Runs one check. A single exception is ignored; a check that throws twice in a row becomes a warning.
     private List<Condition> runCheck(Kind kind, Check check) {
         try (var _ = StallMonitor.begin("checks", "the check of " + kind.word(), CHECK_LIMIT)) {
             List<Condition> found = check.run();
@@ -118,6 +123,7 @@ final class HostChecks implements AutoCloseable {
         }
     }
 
+    /// Stores the new conditions, logs each condition that began or ended, and notifies the callback of a change.
     private void publishConditions(List<Condition> next) {
         List<Condition> before = conditions;
         conditions = next;

@@ -21,17 +21,21 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/// The leader's part: lists the swarm's problems for all managers, and keeps a thread for each receiver of alerts.
+/// Runs the leader's health duties: lists the swarm's problems for all managers, and keeps a sender thread for
+/// each alert receiver.
 final class LeaderHealth {
 
-    /// A list of a large swarm is used for so many times as long as it took to make.
+    /// The factor between the time to compute a large swarm's list of problems and the time for which that list is
+    /// cached.
     private static final int CACHE_TIME_FACTOR = 10;
-    /// A quicker list is always made again.
+    /// The computation time below which the list of problems is never cached.
     private static final Duration CACHE_THRESHOLD = Duration.ofMillis(200);
 
-    /// So many tasks, or list entries in specs, explain a slow list better than a busy host does.
+    /// The number of tasks, or of list entries in specs, above which a slow list of problems is attributed to the
+    /// swarm's size rather than to a busy host.
     private static final int LARGE_SWARM_SIZE = 10_000;
 
+    /// Identifies an [AlertSender] by the leader's Raft term and the receiver's secret.
     private record SenderKey(long term, Id<Secret> receiver) {}
 
     private final ManagerRole role;
@@ -59,7 +63,9 @@ final class LeaderHealth {
         return new String(role.scaling(service).map(Codec.JSON::write).orElse(new byte[0]), StandardCharsets.UTF_8);
     }
 
-    /// @return the error; empty if the receiver has taken the message
+    /// Sends a test alert to the named receiver.
+    ///
+    /// @return the error message; empty if the receiver accepted the alert
     private String sendTestAlert(String name) {
         return role.view().alertSecrets().stream()
                 .filter(secret -> secret.spec().name().equals(name))
@@ -88,7 +94,7 @@ final class LeaderHealth {
                 .orElse(cachedProblems);
     }
 
-    /// Does not block.
+    /// Starts a sender thread for each alert receiver that has no sender, if this manager leads. Does not block.
     void startMissingSenders() {
         long term = role.term();
         if (term > 0) {

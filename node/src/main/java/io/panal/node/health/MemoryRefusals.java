@@ -6,7 +6,7 @@ import io.panal.kernel.memory.MemoryExhaustedException;
 import java.time.Duration;
 import java.util.Optional;
 
-/// Reports work that has failed because the daemon's [MemoryAccount] had no room.
+/// Reports a health warning when work has recently failed because the daemon's [MemoryAccount] was exhausted.
 final class MemoryRefusals {
     private static final Duration RETENTION = Duration.ofMinutes(5);
 

@@ -49,15 +49,17 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Joins this host's conditions, its membership and the leader's list of problems.
+/// Builds this node's health diagnosis from the host's conditions, the node's swarm membership and the leader's
+/// list of problems.
 public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoCloseable {
     private static final System.Logger LOG = System.getLogger(NodeHealth.class.getName());
 
-    /// Longer than an election.
+    /// The timeout of a request to the leader, which is longer than an election.
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(4);
 
     private static final Duration TEST_ALERT_TIMEOUT = Duration.ofSeconds(40);
-    /// Work that stands still for so long ends the daemon, unless its length depends on the host's data.
+    /// The duration of stalled work after which the daemon exits, except for work whose duration depends on the
+    /// host's data.
     private static final Duration FATAL_STALL = Duration.ofMinutes(10);
 
     private final MovingAddresses addresses;
@@ -70,14 +72,18 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
     private volatile Supplier<List<Condition>> engineConditions = List::of;
     private volatile Runnable usersChanged = () -> {};
 
+    /// The node and the host monitors, which exist only after [NodeHealth#start].
     private record Monitors(SwarmNode node, HostChecks checks, DiskWatch disks, CpuWatch cpus) {}
 
-    /// @param onFatalError ends the process
+    /// Creates the health service, which checks nothing before [#start].
+    ///
+    /// @param onFatalError the callback that terminates the process, with the reason
     public NodeHealth(MovingAddresses addresses, Consumer<String> onFatalError) {
         this.addresses = addresses;
         this.onFatalError = onFatalError;
     }
 
+    /// Starts the periodic checks of the host, and the handling of this node's moving addresses.
     public void start(WatchedHost host, SwarmNode node) {
         host.proxy().watchSwarmContact(node::session, () -> surroundings);
         var directories = host.options().directories();
@@ -101,9 +107,10 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
         addresses.submitOrders(List.of(), false);
     }
 
-    /// The engine is made after the checks have begun.
+    /// Adds the Engine API's conditions to the checks. This is a separate step because the engine is created after
+    /// the checks have started.
     ///
-    /// @param onUsersChanged called when the users of a manager's state may have changed; must not block
+    /// @param onUsersChanged the callback for when the users in a manager's state may have changed; must not block
     public void watchEngine(Supplier<List<Condition>> conditions, Runnable onUsersChanged) {
         engineConditions = conditions;
         usersChanged = onUsersChanged;
@@ -124,6 +131,8 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
         return found;
     }
 
+    /// Describes overdue work as a critical condition, and terminates the daemon if the work has exceeded
+    /// [#FATAL_STALL].
     private Condition conditionOf(StallMonitor.Stall late) {
         if (late.longest().compareTo(FATAL_STALL) > 0
                 && !List.of("membership", "checks").contains(late.worker())) {
@@ -202,6 +211,8 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
         return node.manager().filter(role -> role.memberStatus() == NodeFacts.Member.LISTED);
     }
 
+    /// Requests the swarm's problems from the leader, with retries; empty if there is no leader or no response in
+    /// time.
     private static Optional<List<Problem>> fetchSwarmProblems(ManagerRole role) throws InterruptedException {
         for (Deadline end = Deadline.after(LEADER_TIMEOUT); !end.isOver(); Thread.sleep(100)) {
             try {
@@ -215,7 +226,8 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
         return Optional.empty();
     }
 
-    /// Why this node has no list of the swarm, if that is not its role.
+    /// Returns the conditions that explain why this node has no list of the swarm's problems, such as a lost
+    /// leader or a locked swarm; empty if that is normal for the node's role.
     private static List<Condition> membershipConditions(SwarmNode node, Optional<ManagerRole> voter) {
         if (voter.isPresent()) {
             ManagerRole role = voter.get();
@@ -248,6 +260,7 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
                 .orElse(List.of());
     }
 
+    /// Probes the other managers in parallel, and returns a condition that explains why there is no leader.
     private static Condition diagnoseLostLeader(ManagerRole role) {
         View view = role.view();
         Map<String, Candidacy.ProbeResult> managers = new ConcurrentSkipListMap<>();

@@ -29,11 +29,12 @@ import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// The parts of this host that are checked, and the checks that none of them has itself.
+/// Assembles the health checks of this host's components, and implements the checks that no component provides.
 public record WatchedHost(DaemonOptions options, Containers containers, Dataplane dataplane, HttpsProxy proxy) {
-    /// A backup pauses a task too, for seconds.
+    /// The time after which a paused task is reported. A backup pauses a task too, but only for seconds.
     private static final Duration PAUSE_WARNING_DELAY = Duration.ofMinutes(1);
 
+    /// Returns all health checks of this host, in execution order.
     Map<Kind, HostChecks.Check> checks(
             SwarmNode node, Supplier<Surroundings> surroundings, DiskWatch disks, CpuWatch cpus) {
         var reserve = new HostReserve(
@@ -80,9 +81,10 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
         return checks;
     }
 
-    /// A paused task counts as running, and its health is not checked.
+    /// Returns a warning for each task that has been paused for too long. A paused task counts as running and gets
+    /// no health checks.
     ///
-    /// @param deadlines when each pause becomes a problem, by the container's name
+    /// @param deadlines the time at which each pause becomes a problem, by container name; updated by this method
     private Stream<Condition> checkPausedTasks(Map<String, Deadline> deadlines) {
         List<String> names = containers.list().stream()
                 .filter(container -> container.isOfTask()
@@ -99,6 +101,7 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
                         .withSubject("paused " + name));
     }
 
+    /// Returns the running containers with service and cgroup, for the checks of memory and processes.
     private List<HostReserve.RunningContainer> tenants() {
         return containers.list().stream()
                 .filter(container -> container.state().isRunning())
@@ -123,7 +126,10 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
                         Remedy.SET_CLOCK.text()));
     }
 
-    /// A certificate lasts at least an hour, and is renewed after at most four fifths of its time.
+    /// Warns if the node's certificate expires within ten minutes; the leader also checks the root CA's expiry.
+    ///
+    /// A certificate lasts at least an hour and is renewed after at most four fifths of that lifetime, so the
+    /// warning means that renewal has failed.
     private static List<Condition> checkCertificates(SwarmNode node) {
         List<Condition> found = new ArrayList<>();
         Instant now = Instant.now();

@@ -1,7 +1,7 @@
-/// Observes this host, asks the leader for the swarm's problems, and posts alerts. Start at [NodeHealth].
+/// Checks this host's health, queries the leader for the swarm's problems, and sends alerts. Start at
+/// [NodeHealth].
 ///
-/// **Invariant:** nothing here waits for an actor before it reports, because a stuck actor is one of the things to
-/// report.
+/// **Invariant:** no report waits for an actor, because a stuck actor is among the problems to report.
 @NullMarked
 package io.panal.node.health;
 

@@ -20,20 +20,23 @@ import java.util.UUID;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// Directories for `RUN --mount=type=cache`: one for each id, kept until they are pruned.
+/// Manages the directories for `RUN --mount=type=cache`: one directory for each cache ID, kept until pruned.
 ///
-/// A new cache is filled under a temporary name, so that an existing one is always complete. Thread-safe.
+/// A new cache is filled under a temporary name, so that an existing cache is always complete. Thread-safe.
 public final class BuildCaches {
     private static final String TEMPORARY_PREFIX = "new-";
+    /// The use count that marks a cache as locked by a single build.
     private static final int EXCLUSIVE = -1;
 
     private final Path root;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition freed = lock.newCondition();
-    /// How many builds use each cache; [#EXCLUSIVE] for exclusive use.
+    /// The number of builds that use each cache, or [#EXCLUSIVE] for exclusive use.
     private final Map<String, Integer> useCounts = new HashMap<>();
 
-    /// @param root created with the first cache
+    /// Opens the build caches in a directory.
+    ///
+    /// @param root the parent directory of all caches, which is created with the first cache
     public BuildCaches(Path root) {
         this.root = root;
     }
@@ -42,7 +45,7 @@ public final class BuildCaches {
         return root;
     }
 
-    /// A cache in use; close it to release it.
+    /// A build's hold on a cache directory. Closing the handle releases the cache.
     final class Handle implements AutoCloseable {
         private final String name;
 
@@ -64,7 +67,8 @@ public final class BuildCaches {
         }
     }
 
-    /// Waits until the cache is free for the requested kind of sharing.
+    /// Acquires a cache directory, which is created if missing. Blocks until the cache is available in the
+    /// requested sharing mode.
     Handle acquire(Build.Mount.Cache requested) throws IOException, InterruptedException {
         Handle use = new Handle(claim(Hashes.hex(requested.id()), requested.sharing()));
         try {
@@ -79,6 +83,8 @@ public final class BuildCaches {
         }
     }
 
+    /// Waits until a cache is available, records the use, and returns the directory's name. A `private` cache that
+    /// is in use gets a numbered sibling instead.
     private String claim(String name, Build.Sharing sharing) throws InterruptedException {
         try (var _ = HeldLock.lockInterruptibly(lock)) {
             String claimed = name;
@@ -117,8 +123,12 @@ public final class BuildCaches {
         }
     }
 
+    /// Describes a stored cache directory, for listing and pruning.
+    ///
+    /// @param usedAt the time of the last use by a build
     public record Cache(String name, Instant usedAt, long sizeBytes) {}
 
+    /// Returns all complete caches, with size and time of last use.
     public List<Cache> list() throws IOException {
         List<Cache> caches = new ArrayList<>();
         for (Path place : listDirectories()) {
@@ -131,8 +141,10 @@ public final class BuildCaches {
         return caches;
     }
 
+    /// Deletes a cache, unless a build is using the cache.
+    ///
     /// @param name the name from [#list]
-    /// @return false if a build uses the cache, or it is gone
+    /// @return false if the cache is in use or does not exist
     public boolean remove(String name) throws IOException {
         Path trash = root.resolve(TEMPORARY_PREFIX + UUID.randomUUID());
         try (var _ = HeldLock.lock(lock)) {
@@ -146,7 +158,7 @@ public final class BuildCaches {
         return true;
     }
 
-    /// Deletes incomplete caches that a killed daemon left. Call it before the first use.
+    /// Deletes the incomplete caches that a killed daemon has left. Call this method before the first build.
     void clearLeftovers() throws IOException {
         for (Path place : listDirectories()) {
             if (String.valueOf(place.getFileName()).startsWith(TEMPORARY_PREFIX)) {

@@ -20,7 +20,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/// Runs the commands of builds, each in its own container, which is removed after its files have been read.
+/// Runs each `RUN` command of a build in a new container, which is removed after the builder has read the
+/// container's files.
 public final class BuildCommandRunner implements Build.CommandRunner {
     private static final Logger LOG = System.getLogger(BuildCommandRunner.class.getName());
 
@@ -32,21 +33,24 @@ public final class BuildCommandRunner implements Build.CommandRunner {
     private final HostConfig options;
     private Retention retention = Retention.NONE;
 
-    /// The containers that stay after their command has ended, until the daemon's next start.
+    /// Selects the intermediate containers that stay after the build command has exited, until the daemon's next
+    /// start.
     public enum Retention {
         NONE,
         FAILED,
         ALL
     }
 
-    /// For builds whose client can allow the host's network only through the network mode.
+    /// Creates a runner for builds whose client can allow the host's network only through the network mode.
     public BuildCommandRunner(ContainerServices host, String mode, HostConfig options) {
         this(host, mode, false, options);
     }
 
-    /// @param mode network mode, as in `docker build --network`
+    /// Creates a runner for the commands of one build.
+    ///
+    /// @param mode the network mode, as in `docker build --network`
     /// @param hasHostNetwork whether a command may use the host's network, as with the mode `host`
-    /// @param options see [BuildOptions]
+    /// @param options the containers' settings, from [BuildOptions]
     public BuildCommandRunner(ContainerServices host, String mode, boolean hasHostNetwork, HostConfig options) {
         this.hasHostNetwork = hasHostNetwork || mode.equals("host");
         this.host = host;
@@ -56,7 +60,8 @@ public final class BuildCommandRunner implements Build.CommandRunner {
         this.options = options;
     }
 
-    /// Call it before the first command.
+    /// Sets which intermediate containers are kept, and returns this runner. Call this method before the first
+    /// command.
     public BuildCommandRunner retainContainers(Retention containers) {
         retention = containers;
         return this;
@@ -103,7 +108,8 @@ public final class BuildCommandRunner implements Build.CommandRunner {
         return host.caches().root().resolveSibling("build-secrets");
     }
 
-    /// Removes containers and secrets that a killed daemon left. Call it before the first build.
+    /// Removes the build containers, incomplete caches and secrets that a killed daemon has left. Call this method
+    /// before the first build.
     public static void clearLeftovers(ContainerServices host) {
         for (Container container : host.containers().list()) {
             if (container.plan().origin().owner() instanceof Owner.Build) {
@@ -127,7 +133,7 @@ public final class BuildCommandRunner implements Build.CommandRunner {
         Optional<NetworkPlan> attached = switch (requestedNetwork) {
             case "none" -> Optional.empty();
             case "host" -> {
-                // The author of the Dockerfile may be a stranger to the user who builds it.
+                // The Dockerfile may be untrusted: the user who builds need not be the author.
                 if (!hasHostNetwork) {
                     throw new BuildException(
                             "network.host is not allowed: build with --allow network.host if the Dockerfile may use this host's network");
@@ -147,6 +153,7 @@ public final class BuildCommandRunner implements Build.CommandRunner {
         }
     }
 
+    /// Starts a container, forwards the output, and returns the exit code.
     private int runUntilExit(String id, OutputReceiver output) throws IOException, InterruptedException {
         try (Attachment attachment = containers.attach(id)) {
             Thread reader = Thread.ofVirtual().name("build-output").start(() -> forward(attachment, output));
@@ -165,9 +172,10 @@ public final class BuildCommandRunner implements Build.CommandRunner {
         }
     }
 
-    /// Also runs after an interruption, because nothing else would remove the container.
+    /// Removes a build's container and detaches the container's networks. Completes even after an interrupt,
+    /// because nothing else would remove the container.
     ///
-    /// @param stays whether the container only loses its address
+    /// @param stays whether to keep the container and release only the address
     private static void release(ContainerServices host, String id, boolean stays) {
         try {
             boolean _ = SingleUseThread.run(() -> {

@@ -16,13 +16,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The mounts of one command of a build, released when it ends. Not thread-safe.
+/// Holds the `RUN --mount` mounts of one build command, and releases the caches and secrets when the command ends.
+/// Not thread-safe.
 public final class BuildMounts implements AutoCloseable {
     private final Path secrets;
     private final List<MountPlan> plans = new ArrayList<>();
     private final Map<String, BuildCaches.Handle> caches = new HashMap<>();
 
-    /// Waits for caches that other builds use exclusively.
+    /// Prepares the requested mounts. Blocks while another build uses a requested cache exclusively.
+    ///
+    /// @param secrets the directory for this command's secret files
     static BuildMounts of(List<Build.Mount> requested, BuildCaches caches, Path secrets)
             throws IOException, InterruptedException {
         BuildMounts mounts = new BuildMounts(secrets);
@@ -46,7 +49,8 @@ public final class BuildMounts implements AutoCloseable {
         return List.copyOf(plans);
     }
 
-    /// All builds lock caches in the same order, which prevents deadlocks.
+    /// Acquires the requested caches, sorted by ID. All builds lock caches in the same order, which prevents
+    /// deadlocks.
     private void acquireCaches(List<Build.Mount> requested, BuildCaches caches) throws IOException, InterruptedException {
         List<Build.Mount.Cache> sorted = new ArrayList<>();
         for (Build.Mount mount : requested) {
@@ -105,7 +109,7 @@ public final class BuildMounts implements AutoCloseable {
         removeSecrets(secrets);
     }
 
-    /// Removes the secrets of one command, if it had any.
+    /// Unmounts and deletes the secrets directory of one build command, if the directory exists.
     static void removeSecrets(Path secrets) throws IOException {
         if (Files.exists(secrets)) {
             HostMounts.unmount(secrets.toRealPath());

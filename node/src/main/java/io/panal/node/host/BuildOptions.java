@@ -12,11 +12,13 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Converts options of `docker build` to the `HostConfig` of the containers that run its commands.
+/// Converts the options of `docker build` to the `HostConfig` of the containers that run the build's commands.
 public final class BuildOptions {
     private BuildOptions() {}
 
-    /// @throws ContainersException for an option that builds do not support
+    /// Validates the resource and isolation options of a build, and returns the equivalent `HostConfig`.
+    ///
+    /// @throws ContainersException for an option that is invalid, or that builds do not support
     public static HostConfig of(BuildParameters.Commands parameters) throws ContainersException {
         if (!parameters.securityopt().isEmpty()) {
             throw ContainersException.invalid("security options are not supported on linux");
@@ -47,7 +49,7 @@ public final class BuildOptions {
         return options;
     }
 
-    /// The request for the container of one command.
+    /// Returns the create request for the container that runs one build command.
     ///
     /// @param networkMode the network, as in `docker run --network`
     static CreateContainer request(HostConfig options, Build.Command command, String networkMode) {

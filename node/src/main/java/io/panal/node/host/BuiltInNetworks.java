@@ -7,20 +7,23 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/// The networks that exist without anybody having created them.
+/// Looks up the predefined networks, which no user creates: `host`, `none` and `docker_gwbridge`.
 public final class BuiltInNetworks {
+    /// The name of the bridge network that connects tasks to the outside.
     public static final String GATEWAY = "docker_gwbridge";
     private static final List<BuiltInNetwork> ALL =
             List.of(new BuiltInNetwork(GATEWAY, "bridge"), new BuiltInNetwork("host", "host"), new BuiltInNetwork("none", "null"));
 
     private final LocalNetworks local;
 
+    /// Creates a lookup that uses the host's networks to check whether `docker_gwbridge` exists.
     public BuiltInNetworks(LocalNetworks local) {
         this.local = local;
     }
 
-    /// One of these networks, other than the default bridge.
+    /// A predefined network other than the default bridge.
     public record BuiltInNetwork(String name, String driver) {
+        /// Returns the network's ID, which is derived from the name.
         public String id() {
             return NetworkIds.fromName(name);
         }
@@ -30,8 +33,8 @@ public final class BuiltInNetworks {
         }
     }
 
-    /// Returns the networks that exist now: the tasks' bridge to the outside exists only after a task has needed
-    /// it.
+    /// Returns the built-in networks that currently exist. `docker_gwbridge` exists only after a task has needed
+    /// outbound access.
     public List<BuiltInNetwork> all() throws IOException {
         boolean isMade = local.gatewayAddress().isPresent();
         return ALL.stream()
@@ -39,11 +42,13 @@ public final class BuiltInNetworks {
                 .toList();
     }
 
+    /// Finds an existing built-in network by name, or by an ID prefix of at least four characters.
     public Optional<BuiltInNetwork> find(String text) throws IOException {
         return all().stream().filter(network -> network.matchesNameOrId(text)).findFirst();
     }
 
-    /// Returns the name of a network that users can neither create nor remove, including the default bridge.
+    /// Resolves a name or ID prefix to the name of a predefined network, which users can neither create nor
+    /// remove, including the default bridge; empty for any other network.
     public static Optional<String> findPredefinedName(String text) {
         boolean isDefault = text.equals(LocalNetwork.DEFAULT)
                 || (text.length() > 3

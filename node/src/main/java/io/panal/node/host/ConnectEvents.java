@@ -10,15 +10,18 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Remembers the networks for which a connect event was published, to publish the matching disconnect events.
+/// Tracks the networks for which a container's `connect` event was published, in order to publish the matching
+/// `disconnect` events.
 ///
-/// Used only by [ContainerEventPublisher], on the thread of the containers' listener.
+/// Used only by [ContainerEventPublisher], on the thread of the container listener.
 public final class ConnectEvents {
     private final EventFeed feed;
-    /// Networks by container id and network id.
+    /// The connected networks, by container ID and network ID.
     private final Map<String, Map<String, ConnectedNetwork>> networksByContainer = new HashMap<>();
 
-    /// @param type bridge or overlay
+    /// A network that a container is connected to, as network events describe the network.
+    ///
+    /// @param type the driver, such as `bridge` or `overlay`
     public record ConnectedNetwork(String id, String name, String type) {}
 
     ConnectEvents(EventFeed feed) {
@@ -30,7 +33,8 @@ public final class ConnectEvents {
         return new EngineEvent("network", action, network.id(), details, "local", at);
     }
 
-    /// Registers a container that already runs since an earlier daemon.
+    /// Records the networks of a container that was already running when the daemon started, without publishing
+    /// events.
     void register(Container container, LocalNetworks local) {
         ContainerDetails details = ContainerDetails.of(container);
         taskNetworks(details).forEach(network -> add(container.id(), network));
@@ -40,7 +44,8 @@ public final class ConnectEvents {
         }
     }
 
-    /// Handles a container's start. For a user's container, connect events were published before.
+    /// Publishes the `connect` events of a task's container that has started. For a user's container, these events
+    /// were published before the start.
     void onContainerStarted(Container container, Instant at) {
         for (ConnectedNetwork network : taskNetworks(ContainerDetails.of(container))) {
             add(container.id(), network);
@@ -60,7 +65,7 @@ public final class ConnectEvents {
         return overlays.isEmpty() ? List.of(bridge) : overlays;
     }
 
-    /// Handles a published network event.
+    /// Updates a container's tracked networks after a `connect` or `disconnect` event. Other events are ignored.
     void onEventPublished(EngineEvent event) {
         String container = event.details().getOrDefault("container", "");
         if (!event.type().equals("network") || container.isEmpty()) {
@@ -81,7 +86,7 @@ public final class ConnectEvents {
         networksByContainer.computeIfAbsent(container, _ -> new LinkedHashMap<>()).put(network.id(), network);
     }
 
-    /// Publishes disconnect events for all networks of a container.
+    /// Publishes a `disconnect` event for each network that a container is still connected to.
     void publishDisconnects(String container, Instant at) {
         Map<String, ConnectedNetwork> left = networksByContainer.remove(container);
         if (left != null) {

@@ -43,11 +43,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/// Checks a create request, converts it to a plan, and creates the container. The containers of users, tasks, hooks
-/// and builds all come from here, so a rule holds for all of them.
+/// Validates a create request, converts the request to a plan, and creates the container. The containers of users,
+/// tasks, hooks and builds are all created here, so the same rules apply to every container.
 public final class ContainerCreation {
     private static final Pattern VALID_NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_.-]+");
-    /// Each container of an image holds a table of them.
+    /// Limits the labels of an image, because each container of the image holds a table of the labels.
     private static final int IMAGE_LABELS_MAX = 1024;
 
     private static final long DEFAULT_SHARED_MEMORY = 64L << 20;
@@ -59,6 +59,7 @@ public final class ContainerCreation {
     private final ImageNames names;
     private final SecureRandom random = new SecureRandom();
 
+    /// Creates an instance that uses this host's images, networks and volumes.
     public ContainerCreation(ContainerServices host) {
         this.containers = host.containers();
         this.lookup = host.lookup();
@@ -67,7 +68,9 @@ public final class ContainerCreation {
         this.names = new ImageNames(containers.images());
     }
 
-    /// Uses dockerd's message.
+    /// Rejects an invalid container name, with dockerd's message.
+    ///
+    /// @param displayName the name as quoted in the message
     public static void validateName(String name, String displayName) throws ContainersException {
         if (!VALID_NAME.matcher(name).matches()) {
             throw ContainersException.invalid(
@@ -75,15 +78,17 @@ public final class ContainerCreation {
         }
     }
 
-    /// @param warnings options that the container does without, for the user
+    /// The result of creating a container.
+    ///
+    /// @param warnings the messages for the user about options that were ignored
     public record Created(Container container, List<String> warnings) {}
 
-    /// What is decided about a container beside its request.
+    /// The values for a new container that the daemon supplies in addition to the create request.
     ///
-    /// @param image its name in the store, or any name that a user may give it
-    /// @param network a namespace that is attached already; empty for the one that the request names
-    /// @param names the name files that go with that namespace; empty for those that the request describes
-    /// @param mounts more than the request names: secrets, configs, a build's caches
+    /// @param image the image's name in the store, or any name by which a user may refer to the image
+    /// @param network a network namespace that is already attached; empty to follow the request
+    /// @param names the hosts and resolver settings for that namespace; empty to follow the request
+    /// @param mounts the mounts beyond the request: secrets, configs, a build's caches
     public record Prepared(
             String id,
             String name,
@@ -93,7 +98,7 @@ public final class ContainerCreation {
             Optional<NamesPlan> names,
             List<MountPlan> mounts) {}
 
-    /// A new container's id: 64 random hexadecimal digits.
+    /// Generates a container ID: 64 random hexadecimal digits.
     public static String newId() {
         return Volumes.randomName();
     }
@@ -103,10 +108,10 @@ public final class ContainerCreation {
         return containers.reserveName(id, ContainerNames.candidates(random));
     }
 
-    /// Creates a user's container.
+    /// Creates a user's container, as `docker create` does.
     ///
-    /// @param name empty for a random one
-    /// @throws ContainersException if the request is invalid, or names something that is missing
+    /// @param name the container's name; empty for a random name
+    /// @throws ContainersException if the request is invalid, or refers to a missing object
     public Created create(CreateContainer body, String name) throws IOException {
         String id = newId();
         if (!name.isEmpty()) {
@@ -122,9 +127,10 @@ public final class ContainerCreation {
                 id, name, new Owner.User(), body.config().image(), Optional.empty(), Optional.empty(), List.of());
     }
 
-    /// Creates the container of any owner. After a failure, no anonymous volume of it remains.
+    /// Creates a container for any owner: a user, task, hook or build. After a failure, the container's new
+    /// anonymous volumes are removed.
     ///
-    /// @throws ContainersException if the request is invalid, or names something that is missing
+    /// @throws ContainersException if the request is invalid, or refers to a missing object
     public Created create(CreateContainer body, Prepared prepared) throws IOException {
         validateName(prepared.name(), prepared.name());
         if (body.config().image().isEmpty()) {
@@ -168,7 +174,8 @@ public final class ContainerCreation {
         }
     }
 
-    /// A text that cannot be an image's name is invalid, not missing: no client shall try to pull it.
+    /// Returns the image with this name or ID. A malformed name is reported as invalid rather than missing, so
+    /// that no client attempts a pull.
     private StoredImage requireImage(String text) throws ContainersException {
         try {
             if (!text.matches("(sha256:)?[0-9a-f]+")) {
@@ -180,7 +187,7 @@ public final class ContainerCreation {
         return names.require(text);
     }
 
-    /// Asks the kernel only if the request has weights.
+    /// Returns which block I/O weights the kernel supports. Queries the kernel only if the request sets a weight.
     private Cgroups.DiskWeights blkioWeightSupport(HostConfig host) throws IOException {
         return host.resources().blkioWeight() == 0
                         && host.diskRates().blkioWeightDevice().isEmpty()
@@ -188,7 +195,8 @@ public final class ContainerCreation {
                 : containers.diskWeights();
     }
 
-    /// Networks are stored by name; a missing network is reported only at the start, as dockerd does.
+    /// Converts a create request to the form that is stored with the container, with other containers by ID and
+    /// networks by name. A missing network is reported only at the start, as in dockerd.
     private ContainerDetails normalizeRequest(CreateContainer body, Owner owner, Cgroups.DiskWeights weights)
             throws ContainersException {
         HostConfig.Namespaces spaces = body.hostConfig().namespaces();
@@ -228,7 +236,7 @@ public final class ContainerCreation {
         }
     }
 
-    /// Converts `container:NAME` to `container:ID`; returns other modes unchanged.
+    /// Converts the namespace mode `container:NAME` to `container:ID`, and returns other modes unchanged.
     private String resolveContainerMode(String mode) throws ContainersException {
         String name = mode.startsWith(IsolationOptions.CONTAINER_MODE_PREFIX)
                 ? mode.substring(IsolationOptions.CONTAINER_MODE_PREFIX.length())
@@ -243,7 +251,8 @@ public final class ContainerCreation {
         return networks.local().find(known).map(LocalNetwork::name).orElse(known);
     }
 
-    /// Facts about the container that its log may contain.
+    /// Collects the container's metadata that a log driver may include: ID, name, image, labels and environment
+    /// variables.
     private static LogDriverOptions.ContainerMetadata logSubject(Prepared prepared, ContainerDetails details, StoredImage image) {
         Map<String, String> labels = new TreeMap<>(image.configuration().labels());
         labels.putAll(details.config().labels());
@@ -339,7 +348,8 @@ public final class ContainerCreation {
         return duration;
     }
 
-    /// The container's own options come after the defaults and override them.
+    /// Returns the daemon's default security options, followed by the container's options, which override the
+    /// defaults.
     private List<String> securityOptions(HostConfig host) {
         List<String> options = new ArrayList<>();
         if (containers.defaults().flags().noNewPrivileges()) {
@@ -358,6 +368,7 @@ public final class ContainerCreation {
         }
     }
 
+    /// Returns the container that `--network container:NAME` refers to.
     private Container requireNetworkOwner(String name) throws ContainersException {
         try {
             return lookup.requireReferenced(name);
@@ -400,7 +411,7 @@ public final class ContainerCreation {
                 rights.sysctls());
     }
 
-    /// All limits of a new container.
+    /// Validates and returns all resource limits of a new container, including ulimits and shared memory.
     static ContainerLimits limits(HostConfig host) throws ContainersException {
         ContainerLimits updatable = updatableLimits(host.resources(), 0);
         return new ContainerLimits(
@@ -414,10 +425,11 @@ public final class ContainerCreation {
                 Optional.of(IsolationOptions.withFixedLimits(host, updatable.extraLimits())));
     }
 
-    /// The limits that can be changed later.
+    /// Validates and returns the resource limits that `docker update` can change.
     ///
-    /// @param memoryNow memory limit of an existing container, which the request may leave unchanged; 0 for a
-    ///   new one
+    /// @param memoryNow the memory limit in bytes of an existing container, which the request may leave unchanged;
+    ///     0 for a new container
+    /// @throws ContainersException if a value is out of range, such as less than 6 MiB of memory
     public static ContainerLimits updatableLimits(Resources requested, long memoryNow) throws ContainersException {
         long memory = requested.memory();
         if (memory != 0 && memory < 6L << 20) {

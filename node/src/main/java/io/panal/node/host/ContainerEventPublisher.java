@@ -15,14 +15,16 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/// Publishes containers' events in the order in which they happened.
+/// Publishes the Docker events of containers, in order of occurrence.
 ///
-/// Create this before [Containers], to which it listens. It works on the listener's thread and never blocks.
+/// Create this listener before [Containers]. The work runs on the listener thread, and never blocks.
 public final class ContainerEventPublisher implements ContainerListener {
     private final EventFeed feed;
     private final ConnectEvents connections;
+    /// Runs an action after the container events that are already queued.
     private volatile Consumer<Runnable> afterEvents = Runnable::run;
 
+    /// Creates a container listener that publishes to `feed`.
     public ContainerEventPublisher(EventFeed feed) {
         this.feed = feed;
         this.connections = new ConnectEvents(feed);
@@ -32,7 +34,8 @@ public final class ContainerEventPublisher implements ContainerListener {
         return feed;
     }
 
-    /// From now on, events published for a container come after those that it has caused so far.
+    /// Begins to queue published events behind the events that containers have already caused, and records the
+    /// networks of the running containers.
     public void start(Containers containers, LocalNetworks networks) {
         afterEvents = containers::runOnListenerThread;
         containers.runOnListenerThread(() -> containers.list().stream()
@@ -121,22 +124,27 @@ public final class ContainerEventPublisher implements ContainerListener {
         });
     }
 
-    /// Publishes an action on a container, after all its earlier events.
+    /// Publishes an event for an action on a container, after all earlier events of the container.
     public void publishLater(Container container, String action, Map<String, String> extraAttributes, Instant at) {
         publishLater(event(container, action, extraAttributes, at));
     }
 
-    /// Publishes a prune event, after all earlier events of containers.
+    /// Publishes a prune event, after all earlier container events.
+    ///
+    /// @param bytes the reclaimed disk space
     public void publishPruned(String type, long bytes) {
         publishLater(EngineEvent.ofPrune(type, bytes));
     }
 
-    /// Publishes that a container joined or left a network.
+    /// Publishes the event that a container has joined or left a network.
+    ///
+    /// @param action the word `connect` or `disconnect`
     public void publishNetwork(ConnectEvents.ConnectedNetwork network, String action, String container) {
         publishLater(ConnectEvents.event(network, action, container, Instant.now()));
     }
 
-    /// Publishes that a container has left the networks that it was still on, as after a failed start.
+    /// Publishes `disconnect` events for the networks that a container was still on, for example after a failed
+    /// start.
     void publishDisconnects(String container) {
         afterEvents.accept(() -> connections.publishDisconnects(container, Instant.now()));
     }

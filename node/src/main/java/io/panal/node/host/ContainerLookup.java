@@ -6,10 +6,11 @@ import io.panal.containers.plan.ContainersException;
 import java.util.List;
 import java.util.Optional;
 
-/// Finds a container by its id, its name or the beginning of its id.
+/// Finds a container of this host by ID, name or ID prefix.
 public final class ContainerLookup {
     private final Containers containers;
 
+    /// Creates a lookup over this host's containers.
     public ContainerLookup(Containers containers) {
         this.containers = containers;
     }
@@ -18,19 +19,21 @@ public final class ContainerLookup {
         return containers.list();
     }
 
-    /// Finds a container by its whole id or name.
+    /// Finds a container by full ID or name. An ID prefix does not match.
     public Optional<Container> find(String name) {
         return containers.find(name).or(() -> containers.findByName(name));
     }
 
-    /// Whether a name, an id or the beginning of an id is that of a container on this host.
+    /// Returns whether a container on this host has this name, ID or ID prefix.
     public boolean has(String name) {
         return find(name).isPresent()
                 || containers.list().stream()
                         .anyMatch(container -> container.id().startsWith(name));
     }
 
-    /// @throws ContainersException if there is none
+    /// Returns the container with this name, ID or ID prefix. A leading slash is ignored.
+    ///
+    /// @throws ContainersException if no container matches, or if the prefix is ambiguous
     public Container require(String name) throws ContainersException {
         String plain = name.startsWith("/") ? name.substring(1) : name;
         Optional<Container> local = find(plain);
@@ -51,10 +54,11 @@ public final class ContainerLookup {
         return prefixMatches.getFirst();
     }
 
-    /// Finds a container with which another one is to share something.
+    /// Returns a container that another container's request refers to, for example to share a namespace or
+    /// volumes.
     ///
-    /// @throws ContainersException as invalid if there is none: after a 404 Docker's client assumes that the image
-    ///   is missing, and pulls it
+    /// @throws ContainersException as invalid if there is no such container, because after a 404 Docker's client
+    ///     assumes a missing image and pulls
     Container requireReferenced(String name) throws ContainersException {
         try {
             return require(name);

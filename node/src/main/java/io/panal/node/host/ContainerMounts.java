@@ -23,14 +23,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The mounts of a container: `-v`, `--mount`, `--tmpfs`, and the volumes that its image asks for.
+/// Plans the mounts of a new container: `-v`, `--mount`, `--tmpfs`, and the volumes that the image declares.
 ///
-/// An instance serves one request.
+/// An instance serves one create request.
 final class ContainerMounts {
     private static final ContainerSpec.Mount.BindOptions DEFAULT_BIND_OPTIONS =
             new ContainerSpec.Mount.BindOptions("", false, false, false, false);
 
-    /// Each costs a directory and a write to the disk, for each container.
+    /// Limits the volumes that an image may declare, because each volume costs every container a directory and a
+    /// disk write.
     private static final int IMAGE_VOLUMES_MAX = 256;
 
     private final ContainerVolumes volumes;
@@ -44,7 +45,9 @@ final class ContainerMounts {
         this.lookup = lookup;
     }
 
-    /// @param prepared the mounts prepared by the daemon; they replace mounts of the request at the same place
+    /// Returns all mounts of a container, and creates the volumes that are missing.
+    ///
+    /// @param prepared the mounts prepared by the daemon, which replace the request's mounts at the same target
     List<MountPlan> plan(ContainerDetails details, List<MountPlan> prepared, ImageConfiguration image)
             throws IOException {
         boolean isOfBuild = details.origin().owner() instanceof Owner.Build;
@@ -82,7 +85,10 @@ final class ContainerMounts {
         return List.copyOf(mounts.values());
     }
 
-    /// An anonymous volume ends with its task, so one inside a named volume would take the service's data along.
+    /// Returns whether the nearest mount above a path is a writable named volume.
+    ///
+    /// An anonymous volume is deleted with the task, so an anonymous volume at such a path would lose the
+    /// service's data.
     private static boolean isInNamedVolume(String path, Map<String, MountPlan> mounts) {
         return mounts.entrySet().stream()
                 .filter(above -> path.startsWith(above.getKey() + "/"))
@@ -93,7 +99,7 @@ final class ContainerMounts {
                 .isPresent();
     }
 
-    /// `--volume-driver` matters only if `-v` or the image asks for a volume.
+    /// Rejects a `--volume-driver` other than `local`, but only if `-v` or the image needs a volume.
     private static void rejectNonLocalDriver(ContainerDetails details, ImageConfiguration image)
             throws ContainersException {
         HostConfig.Files files = details.hostConfig().files();
@@ -111,7 +117,7 @@ final class ContainerMounts {
         }
     }
 
-    /// Removes the anonymous volumes that [#plan] has created, unless one of these containers uses them.
+    /// Removes the anonymous volumes that [#plan] has created, except for volumes that an existing container uses.
     void discard(List<Container> existing) throws IOException {
         for (Volumes.Volume volume : createdAnonymousVolumes) {
             String data = volume.data().toString();
@@ -121,9 +127,9 @@ final class ContainerMounts {
         }
     }
 
-    /// Returns the volumes and bind mounts of another container.
+    /// Returns the volumes and bind mounts of another container, for `--volumes-from`.
     ///
-    /// @param from its name or id, optionally followed by `:ro` to mount them read-only, or by `:rw`
+    /// @param from the container's name or ID, optionally followed by `:ro` for read-only mounts, or by `:rw`
     private List<MountPlan> volumesFrom(String from) throws ContainersException {
         boolean readOnly = MountRules.isReadOnlyVolumesFrom(from);
         return lookup.requireReferenced(from.split(":", 2)[0]).plan().mounts().stream()
@@ -143,7 +149,9 @@ final class ContainerMounts {
                 .toList();
     }
 
-    /// @param options mount(8) options, separated by commas
+    /// Returns the mount for a `--tmpfs` option.
+    ///
+    /// @param options the mount(8) options, separated by commas
     private static MountPlan planTmpfs(String target, String options) {
         return new MountPlan.Memory(target, 0, 0, options.isEmpty() ? List.of() : List.of(options.split(",")));
     }
@@ -155,8 +163,10 @@ final class ContainerMounts {
         }
     }
 
-    /// A target in one spelling: `/data/` must hide an image's `VOLUME /data`, or the data would land in an
-    /// anonymous volume. An image may also name a relative path.
+    /// Converts a mount target to a normalized absolute path.
+    ///
+    /// `/data/` must override an image's `VOLUME /data`, or the data would be written to an anonymous volume. An
+    /// image may also declare a relative path.
     private static String normalizeTarget(String target) {
         return target.indexOf(0) >= 0
                 ? target
@@ -206,7 +216,9 @@ final class ContainerMounts {
                 subpath.isEmpty() ? Optional.empty() : Optional.of(subpath));
     }
 
-    /// @param mount has passed [MountRules]
+    /// Converts a requested mount of any type to a plan.
+    ///
+    /// @param mount a mount that [MountRules] has validated
     private MountPlan planMount(ContainerSpec.Mount mount) throws IOException {
         return switch (mount.type()) {
             case "bind" -> planBindMount(mount, mount.bindOptions().orElse(DEFAULT_BIND_OPTIONS));

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
-/// Random names for containers: an adjective and a bee.
+/// Generates random container names from an adjective and a noun about bees, such as `busy_hive`.
 public final class ContainerNames {
     private static final List<String> ADJECTIVES = List.of(
             "amber", "brave", "bright", "busy", "calm", "clever", "eager", "fair", "gentle", "golden", "happy", "keen",
@@ -41,7 +41,8 @@ public final class ContainerNames {
 
     private ContainerNames() {}
 
-    /// An endless sequence of names to try. All but the first end with a number, because there are few pairs.
+    /// Returns an endless sequence of names to try. Every name after the first ends with a number, because there
+    /// are few word pairs.
     public static Iterator<String> candidates(RandomGenerator random) {
         return Stream.iterate(randomName(random), _ -> randomName(random) + random.nextInt(10_000))
                 .iterator();

@@ -28,7 +28,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The networks of users' own containers: bridges of this host, and published ports.
+/// Attaches standalone containers to networks, such as this host's bridges, and publishes the containers' ports.
 public final class ContainerNetworks {
     private final Optional<Dataplane> dataplane;
     private final LocalNetworks local;
@@ -40,19 +40,22 @@ public final class ContainerNetworks {
         this.attachments = attachments;
     }
 
+    /// Creates the networking of a host that has a data plane.
     public ContainerNetworks(Dataplane dataplane, LocalNetworks local, SwarmAttachments attachments) {
         this(Optional.of(dataplane), local, attachments);
     }
 
-    /// For a host without a data plane: containers get only a loopback device.
+    /// Returns the networking of a host without a data plane, where containers get only a loopback device.
     public static ContainerNetworks none(LocalNetworks local) {
         return new ContainerNetworks(Optional.empty(), local, SwarmAttachments.withoutDataplane(local));
     }
 
+    /// Returns the store of this host's local networks.
     public LocalNetworks local() {
         return local;
     }
 
+    /// Returns the component that attaches standalone containers to swarm networks.
     public SwarmAttachments attachments() {
         return attachments;
     }
@@ -61,12 +64,13 @@ public final class ContainerNetworks {
         return TaskNetwork.standaloneId(containerId);
     }
 
-    /// 64 digits; stays the same while the container is on the network.
+    /// Returns the ID of a container's endpoint on a network: 64 hex digits, stable while the container is on the
+    /// network.
     public static String endpointId(String containerId, String network) {
         return NetworkIds.fromName("endpoint " + containerId + " " + network);
     }
 
-    /// The path that a container's network namespace will have once it is attached.
+    /// Returns a plan with the path that a container's network namespace will have once attached.
     NetworkPlan namespacePlan(String containerId) {
         return dataplane
                 .<NetworkPlan>map(plane -> new NetworkPlan.Joined(
@@ -74,7 +78,7 @@ public final class ContainerNetworks {
                 .orElse(new NetworkPlan.Isolated());
     }
 
-    /// Attaches a container without a user's settings to the default network. Safe to repeat.
+    /// Attaches a container that has no user settings to the default network. Idempotent.
     NetworkPlan attachToDefaultNetwork(String containerId, String hostname) throws IOException {
         if (dataplane.isPresent()) {
             LocalNetwork network = local.defaultNetwork();
@@ -85,11 +89,12 @@ public final class ContainerNetworks {
         return namespacePlan(containerId);
     }
 
-    /// Attaches a container to its networks and detaches it from all others, before its start or while it runs.
+    /// Attaches a container to the configured networks and detaches all other networks, either before the start or
+    /// while running.
     ///
-    /// @param linkedHosts lines for its hosts file, from [DefaultLinks]
-    /// @return contents for its name files; empty if none of its networks resolves names, and the host's files
-    ///   apply
+    /// @param linkedHosts the additional lines for `/etc/hosts`, from [DefaultLinks]
+    /// @return the contents of `/etc/hosts` and `/etc/resolv.conf`; empty if no network provides name resolution,
+    ///     so that the host's files apply
     Optional<NamesPlan> attach(Container container, List<String> linkedHosts) throws IOException {
         ContainerDetails details = ContainerDetails.of(container);
         if (!container.state().isRunning()) {
@@ -123,9 +128,11 @@ public final class ContainerNetworks {
         return Optional.of(hasDns ? withNetworkDns(names, sandbox) : withSandboxHosts(names, sandbox));
     }
 
-    /// Refuses to start a container that an interrupted compose has left without its network and its aliases.
+    /// Rejects the start of a container that an interrupted Docker Compose run has left without the original
+    /// network and without aliases.
     ///
-    /// Docker refuses each container whose network mode names a removed network, even if it has joined another.
+    /// Docker rejects every container whose network mode names a removed network, even if the container has joined
+    /// another network.
     private void refuseWithoutComposeNetwork(ContainerDetails details) throws IOException {
         boolean isOfCompose =
                 details.canJoinNetworks() && details.config().labels().containsKey("com.docker.compose.config-hash");
@@ -142,7 +149,8 @@ public final class ContainerNetworks {
         }
     }
 
-    /// Tells the data plane what runs in a container's network.
+    /// Records in the data plane which service runs in a container's network namespace, and whether the container
+    /// has `CAP_NET_ADMIN`.
     public static void registerWorkload(Dataplane dataplane, Container container) throws IOException {
         Optional<Owner.OfTask> task = container.plan().origin().task();
         dataplane.configureTaskFilters(
@@ -151,9 +159,11 @@ public final class ContainerNetworks {
                 Capabilities.of(container.plan().host().security(), -1).contains("CAP_NET_ADMIN"));
     }
 
-    /// What a container asks of all its networks.
+    /// A container's network settings that apply to all endpoints: name, DNS configuration, published ports and
+    /// IPv6.
     private record SandboxOptions(String name, NamesPlan names, List<TaskNetwork.HostPort> ports, boolean disablesIpv6) {}
 
+    /// Leases an address in each network, and has the data plane set up the container's network namespace.
     private Sandbox attach(String id, SandboxOptions options, List<EndpointSettings> endpoints) throws IOException {
         NamesPlan requestedNames = options.names();
         Dataplane plane = dataplane.orElseThrow();
@@ -223,7 +233,8 @@ public final class ContainerNetworks {
         }
     }
 
-    /// All nodes derive an endpoint's MAC address in a swarm's network from its IP address.
+    /// Rejects a custom MAC address on a swarm network, where all nodes derive an endpoint's MAC address from the
+    /// IP address.
     private static void rejectSwarmMac(EndpointSettings endpoint) throws ContainersException {
         String mac = endpoint.mac();
         if (!mac.isEmpty() && !mac.startsWith("02:42:")) {
@@ -232,7 +243,8 @@ public final class ContainerNetworks {
         }
     }
 
-    /// Traffic from the swarm's networks to the outside uses one bridge that all of them share.
+    /// Rejects driver options and `--gw-priority` on a swarm network, because all swarm networks share one bridge
+    /// for outbound traffic.
     private static void rejectLocalOnlyOptions(EndpointSettings endpoint) throws ContainersException {
         if (!endpoint.asked().driverOpts().isEmpty()) {
             throw ContainersException.invalid(
@@ -255,12 +267,13 @@ public final class ContainerNetworks {
         return local.lease(sandboxName(id), requests);
     }
 
-    /// Finds a network of this host, not of the swarm, by its name or id.
+    /// Finds a local network by name or ID; empty for a swarm network.
     public Optional<LocalNetwork> findLocal(String text) throws IOException {
         return text.equals(LocalNetwork.DEFAULT) ? Optional.of(local.defaultNetwork()) : local.find(text);
     }
 
-    /// A container's network as events show it; empty if the network does not exist here now.
+    /// Returns a local or swarm network's ID, name and type for `connect` and `disconnect` events; empty if the
+    /// network does not currently exist on this host.
     public Optional<ConnectEvents.ConnectedNetwork> findForEvents(String text) throws IOException {
         return findLocal(text)
                 .map(network -> new ConnectEvents.ConnectedNetwork(network.id(), network.name(), network.driver()))
@@ -269,7 +282,7 @@ public final class ContainerNetworks {
                         .map(overlay -> new ConnectEvents.ConnectedNetwork(overlay.id().value(), overlay.name(), "overlay")));
     }
 
-    /// Replaces ids of networks of this host by their names.
+    /// Returns the filters with the IDs of local networks in the `network` filter replaced by names.
     public Filters resolveNetworkIds(Filters filters) {
         Map<String, List<String>> values = new TreeMap<>(filters.values());
         values.computeIfPresent(
@@ -280,8 +293,8 @@ public final class ContainerNetworks {
         return new Filters(values);
     }
 
-    /// The network to which published ports lead: the one with the container's default route, among those that
-    /// lead outside.
+    /// Returns the network to which published ports are forwarded: the non-internal bridge that has the
+    /// container's default route.
     private Optional<LocalNetwork> publishingNetwork(List<EndpointSettings> endpoints) {
         return endpoints.stream()
                 .flatMap(endpoint -> local
@@ -294,9 +307,10 @@ public final class ContainerNetworks {
                 .map(Map.Entry::getValue);
     }
 
-    /// The host's address for published ports that name none; empty text for all addresses.
+    /// Returns the default host address of a container's published ports; an empty string means all addresses.
     ///
-    /// @return empty if the host publishes no port, because no network leads outside or that network is routed
+    /// @return an empty `Optional` if no port is published, because no network has outside access or because that
+    ///     network is routed
     public Optional<String> publishedOn(ContainerDetails details) {
         Optional<LocalNetwork> network = publishingNetwork(details.endpoints());
         if (network.isPresent()) {
@@ -305,7 +319,8 @@ public final class ContainerNetworks {
         return isOnSwarmNetwork(details) ? Optional.of("") : Optional.empty();
     }
 
-    /// Whether the network that leads outside routes a family of addresses, so that the host has no port in it.
+    /// Returns whether the container's outbound network is in routed mode for an IP family, so that no host ports
+    /// are used in that family.
     public boolean isRouted(ContainerDetails details, boolean ipv6) {
         return publishingNetwork(details.endpoints())
                 .filter(network -> network.isRouted(ipv6))
@@ -317,7 +332,8 @@ public final class ContainerNetworks {
                 .anyMatch(endpoint -> local.find(endpoint.network()).isEmpty());
     }
 
-    /// Without a network that leads outside, published ports have no target.
+    /// Returns the host ports to forward to a container; empty without a network that has outside access, because
+    /// the ports would have no target.
     private List<TaskNetwork.HostPort> ports(ContainerDetails details) throws IOException {
         Optional<LocalNetwork> network = publishingNetwork(details.endpoints());
         if (network.isEmpty()) {
@@ -328,8 +344,8 @@ public final class ContainerNetworks {
                 .toList();
     }
 
-    /// The network's DNS server resolves names; the files contain only the container's own addresses and that
-    /// server.
+    /// Returns name settings that use the network's DNS server. The files then contain only the container's own
+    /// addresses and that server.
     private static NamesPlan withNetworkDns(NamesPlan names, Sandbox sandbox) {
         return withSandboxHosts(names, sandbox)
                 .withDns(sandbox.resolvConfValues("nameserver"), sandbox.resolvConfValues("search"), sandbox.resolvConfValues("options"));
@@ -339,7 +355,7 @@ public final class ContainerNetworks {
         return names.withHosts(sandbox.hosts());
     }
 
-    /// A container's present addresses; none if it has stopped.
+    /// Returns a container's current network endpoints with addresses; empty if the container has stopped.
     public List<Sandbox.Endpoint> endpoints(Container container) {
         String owner = container
                 .plan()
@@ -353,20 +369,24 @@ public final class ContainerNetworks {
                 .orElse(List.of());
     }
 
-    /// A sentence for each problem of the networks.
+    /// Returns a message for each current problem of this host's networks.
     public List<String> problems() {
         return dataplane.map(Dataplane::problems).orElse(List.of());
     }
 
-    /// Whether the host forwards strangers' packets because this daemon has switched forwarding on.
+    /// Returns whether the host forwards packets of untrusted hosts because this daemon has enabled IP forwarding.
     public boolean isOpenRouter() {
         return dataplane.filter(Dataplane::isOpenRouter).isPresent();
     }
 
+    /// Returns the data plane's [NodeListeners], or [NodeListeners#NONE] on a host without a data plane.
     public NodeListeners listeners() {
         return dataplane.map(Dataplane::listeners).orElse(NodeListeners.NONE);
     }
 
+    /// Compares the kernel's network state with the desired state, and returns the differences and problems.
+    ///
+    /// @param repair whether to repair the differences
     public NetworkHealth health(boolean repair) throws IOException {
         return dataplane.isPresent()
                 ? new NetworkHealth(
@@ -374,7 +394,7 @@ public final class ContainerNetworks {
                 : new NetworkHealth(List.of(), List.of());
     }
 
-    /// Removes the container's network. Safe to repeat.
+    /// Detaches a container from all networks, and releases the container's addresses. Idempotent.
     void detach(String containerId) throws IOException {
         try {
             if (dataplane.isPresent()) {

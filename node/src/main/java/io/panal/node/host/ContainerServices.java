@@ -6,7 +6,7 @@ import io.panal.containers.specification.Volumes;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/// The parts that manage this host's containers.
+/// Bundles the components that manage this host's containers, for the API handlers, tasks and builds.
 public record ContainerServices(
         Containers containers,
         ContainerLookup lookup,
@@ -15,6 +15,8 @@ public record ContainerServices(
         ContainerVolumes volumes,
         BuildCaches caches,
         EventFeed events) {
+    /// Assembles the components around this host's containers, networks and volumes.
+    ///
     /// @param watch the listener of `containers`
     /// @param dataRoot the daemon's data directory
     public static ContainerServices of(
@@ -29,7 +31,8 @@ public record ContainerServices(
                 watch.feed());
     }
 
-    /// Finds a container; if it is just being started, waits for its process, as dockerd does.
+    /// Returns the container with this name or ID. If the container is just starting, waits for the process, as
+    /// dockerd does.
     public Container requireSettled(String name) throws IOException {
         Container seen = lookup.require(name);
         return seen.state().isRunning()

@@ -12,17 +12,18 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 
-/// Stops all containers when the host shuts down: all at once, each with its own signal and grace period.
+/// Stops all containers in parallel when the host shuts down, with each container's own stop signal and grace
+/// period.
 public final class ContainerShutdown {
     private static final System.Logger LOG = System.getLogger(ContainerShutdown.class.getName());
-    /// Stands for a grace period without limit. By default systemd forces a shutdown after 30 minutes.
+    /// The substitute for an unlimited grace period. By default, systemd forces a shutdown after 30 minutes.
     private static final Duration LONGEST_GRACE = Duration.ofDays(1);
 
     private ContainerShutdown() {}
 
-    /// Returns when all containers have ended. Nothing may start containers afterwards.
+    /// Stops all containers, and returns when all have exited. Nothing may start containers afterwards.
     ///
-    /// @param announce first receives the longest of the grace periods
+    /// @param announce a callback that receives the longest grace period beforehand
     public static void stopAll(Containers containers, Consumer<Duration> announce) {
         List<Container> running = containers.list().stream()
                 .filter(container ->
@@ -31,8 +32,8 @@ public final class ContainerShutdown {
         runInParallel(running, announce, container -> stop(containers, container));
     }
 
-    /// Runs the tasks' `pre_stop` hooks. Call it while the swarm still counts on this node: afterwards no other
-    /// task reaches them.
+    /// Runs the `pre_stop` hooks of all tasks. Call this method while the swarm still treats this node as up:
+    /// afterwards no other task can reach this node's tasks.
     public static void runPreStopHooks(Containers containers, Consumer<Duration> announce) {
         List<Container> hooked = containers.list().stream()
                 .filter(container -> !ContainerHooks.of(container).preStop().isEmpty())

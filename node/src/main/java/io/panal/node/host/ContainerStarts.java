@@ -18,7 +18,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Starts containers, and gives users' own containers their policies and networks; the agent does it for tasks.
+/// Starts containers, and supplies the restart policies and networks of users' standalone containers. For tasks,
+/// the agent has that duty.
 public final class ContainerStarts implements Supervisor {
     private static final System.Logger LOG = System.getLogger(ContainerStarts.class.getName());
 
@@ -31,6 +32,7 @@ public final class ContainerStarts implements Supervisor {
     private final DefaultLinks links;
     private final HostPortAllocator ports = new HostPortAllocator();
 
+    /// Creates a supervisor for this host's containers.
     public ContainerStarts(ContainerServices host) {
         this.containers = host.containers();
         this.networks = host.networks();
@@ -39,7 +41,10 @@ public final class ContainerStarts implements Supervisor {
         this.links = new DefaultLinks(host.lookup(), host.networks());
     }
 
-    /// @return false if it already ran
+    /// Starts a container on a user's request.
+    ///
+    /// @return false if the container was already running
+    /// @throws ContainersException if the container belongs to a task, or cannot be started
     public boolean start(Container container) throws IOException {
         if (!container.state().isRunning()) {
             rejectTaskContainer(container);
@@ -51,7 +56,8 @@ public final class ContainerStarts implements Supervisor {
         }
     }
 
-    /// See [Containers#restart].
+    /// Stops and starts a container as [Containers#restart] does. A failure caused by the container's command is
+    /// reported as an invalid request.
     public void restart(Container container, Optional<String> signal, Duration grace) throws IOException {
         try {
             containers.restart(container.id(), signal, grace);
@@ -91,7 +97,7 @@ public final class ContainerStarts implements Supervisor {
         }
     }
 
-    /// Joins a build's container to the network that its request names, before its only start.
+    /// Connects a build's container to the requested network, before the container's only start.
     void connectBuildContainer(Container container) throws IOException {
         prepareSharedNamespaces(container);
         var _ = attach(container);
@@ -110,7 +116,7 @@ public final class ContainerStarts implements Supervisor {
         volumes.removeAnonymous(removed, containers::list);
     }
 
-    /// A container with private shared memory cannot share it.
+    /// Rejects the IPC mode `container:X` if container X has a private IPC namespace.
     private void requireShareableIpc(String mode) throws IOException {
         if (mode.startsWith(IsolationOptions.CONTAINER_MODE_PREFIX)) {
             Container other =
@@ -124,7 +130,10 @@ public final class ContainerStarts implements Supervisor {
         }
     }
 
-    /// A container that shares another's network needs that one to run, and resolves names like it.
+    /// Verifies that the containers needed for links and shared namespaces are usable.
+    ///
+    /// With the network mode `container:X`, container X must be running, and the name resolution settings of X are
+    /// copied.
     private void prepareSharedNamespaces(Container container) throws IOException {
         requireShareableIpc(ContainerDetails.of(container).hostConfig().namespaces().ipcMode());
         links.requireTargetsRunning(container);
@@ -138,7 +147,7 @@ public final class ContainerStarts implements Supervisor {
         }
     }
 
-    /// Says in dockerd's words that a container's network cannot be shared, because it does not run.
+    /// Returns dockerd's error for joining the network namespace of a container that is not running.
     static ContainersException cannotJoinError(Container other) {
         return ContainersException.conflict(
                 "cannot join network namespace of a non running container: container %s is %s"
@@ -147,7 +156,8 @@ public final class ContainerStarts implements Supervisor {
                                 other.state() instanceof ContainerState.Created ? "created" : "exited"));
     }
 
-    /// The namespace was created with the container; its interfaces and published ports are added now.
+    /// Adds the interfaces and published ports to the network namespace that was created with the container, and
+    /// publishes `connect` events.
     private void connectEndpoints(Container container) throws IOException {
         List<EndpointSettings> endpoints;
         try {
@@ -165,7 +175,7 @@ public final class ContainerStarts implements Supervisor {
         }
     }
 
-    /// Chooses and stores the host's ports that the request leaves open.
+    /// Allocates and stores the host ports that the request leaves open, and returns the updated container.
     private Container allocateHostPorts(Container container) throws IOException {
         ContainerDetails details = ContainerDetails.of(container);
         HostConfig hostConfig = details.hostConfig();
@@ -207,9 +217,9 @@ public final class ContainerStarts implements Supervisor {
         return all;
     }
 
-    /// Removes a link on the default network.
+    /// Removes a `--link` on the default network.
     ///
-    /// @param name `container/alias`
+    /// @param name the link's name, `container/alias`
     public void unlink(String name) throws IOException {
         var lookup = new ContainerLookup(containers);
         String id = lookup.require(LinkNames.owner(name)).id();
@@ -222,7 +232,7 @@ public final class ContainerStarts implements Supervisor {
         refreshNetworks(id);
     }
 
-    /// Publishes a running container's new name on its networks.
+    /// Reapplies a running container's network settings, so that a new name or a changed link takes effect.
     public void refreshNetworks(String id) throws IOException {
         var _ = containers.runLocked(id, () -> {
             Optional<Container> running =
@@ -231,9 +241,9 @@ public final class ContainerStarts implements Supervisor {
         });
     }
 
-    /// Attaches a container to its stored networks; also applies changes while it runs.
+    /// Attaches a container to the networks in the stored settings. Also applies changes to a running container.
     ///
-    /// @return the networks that it is on
+    /// @return the networks that the container is on
     public List<EndpointSettings> attach(Container container) throws IOException {
         try {
             Optional<NamesPlan> names = networks.attach(container, links.hostsLines(container));

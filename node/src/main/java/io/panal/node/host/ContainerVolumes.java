@@ -16,7 +16,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/// The volumes of containers. Anonymous volumes are removed with their container.
+/// Creates and removes the volumes of containers, and publishes volume events. An anonymous volume is removed with
+/// the container.
 public final class ContainerVolumes {
 
     private final Volumes volumes;
@@ -24,30 +25,33 @@ public final class ContainerVolumes {
 
     private volatile Optional<PinnedVolumeHooks> pins = Optional.empty();
 
-    /// The swarm's part in this host's volumes.
+    /// The callbacks through which the swarm protects and tracks the pinned volumes on this host.
     public interface PinnedVolumeHooks {
-        /// Why a user may not remove a volume; empty if they may.
+        /// Returns the reason why a user may not remove a volume; empty if the removal is allowed.
         Optional<String> removalBlocker(String name) throws IOException;
 
-        /// A user removes a volume on purpose.
+        /// Notifies the swarm that a user is about to remove a volume on purpose.
         void onUserRemoval(String name) throws IOException;
 
-        /// A named volume was created or removed. Must not block.
+        /// Notifies the swarm that a named volume was created or removed. Must not block.
         void onVolumesChanged();
     }
 
-    /// @param swarm empty while this node is in no swarm
+    /// Sets the swarm's callbacks for pinned volumes.
+    ///
+    /// @param swarm the callbacks; empty while this node is in no swarm
     public void setPinHooks(Optional<PinnedVolumeHooks> swarm) {
         pins = swarm;
     }
 
-    /// Why a user may not remove a volume that no container uses; empty if they may.
+    /// Returns the reason why the swarm forbids a user to remove a volume that no container uses; empty if the
+    /// removal is allowed.
     public Optional<String> removalBlocker(String name) throws IOException {
         Optional<PinnedVolumeHooks> swarm = pins;
         return swarm.isEmpty() ? Optional.empty() : swarm.get().removalBlocker(name);
     }
 
-    /// As [#remove], for a user: the swarm then forgets the volume too.
+    /// Removes a volume on a user's request. Unlike [#remove], also makes the swarm drop the volume's record.
     public void removeByUser(String name) throws IOException {
         Optional<PinnedVolumeHooks> swarm = pins;
         if (swarm.isPresent()) {
@@ -63,12 +67,13 @@ public final class ContainerVolumes {
         }
     }
 
+    /// Wraps this host's volume store, and publishes each creation and removal to `events`.
     public ContainerVolumes(Volumes volumes, EventFeed events) {
         this.volumes = volumes;
         this.events = events;
     }
 
-    /// Finds the source of a bind mount on this host.
+    /// Resolves the source of a bind mount to a path on this host.
     Path resolveBindSource(String source) throws IOException {
         return volumes.resolveBindSource(source);
     }
@@ -77,23 +82,31 @@ public final class ContainerVolumes {
         return volumes.dataRoot();
     }
 
-    /// See [KnownMounts#checkAndRecord].
+    /// Verifies that the host file systems behind a task's mounts are mounted and responsive, and records the
+    /// mount points. See [KnownMounts#checkAndRecord].
+    ///
+    /// @return whether any bind-mounted data is on a local disk of this host
     public boolean requireMounted(List<ContainerSpec.Mount> mounts) throws IOException {
         return new KnownMounts(volumes).checkAndRecord(mounts);
     }
 
-    /// See [KnownMounts#requireSource].
+    /// Verifies that the source path of a bind mount exists, on a file system that is still mounted. See
+    /// [KnownMounts#requireSource].
     public void requireSource(String path) throws IOException {
         new KnownMounts(volumes).requireSource(resolveBindSource(path));
     }
 
-    /// See [KnownMounts#hasDriverOptions].
+    /// Returns whether any mounted volume has driver options, so that mounting may wait for a server. See
+    /// [KnownMounts#hasDriverOptions].
     public boolean hasDriverOptions(List<ContainerSpec.Mount> mounts) throws IOException {
         return new KnownMounts(volumes).hasDriverOptions(mounts);
     }
 
-    /// Creates the volume that a deployer's task mounts as its stack's, or checks the one that this host has:
-    /// options can make that a directory of the host.
+    /// Creates the stack volume that the task of a deployer (a non-admin user) mounts, or verifies that the
+    /// existing volume is a plain volume of that stack. Driver options could turn a volume into any directory of
+    /// the host.
+    ///
+    /// @throws ContainersException if only an administrator's service may mount the volume
     public void requireStackVolume(ContainerSpec.Mount mount) throws IOException {
         Map<String, String> labels = mount.volumeOptions()
                 .map(ContainerSpec.Mount.VolumeOptions::labels)
@@ -120,8 +133,8 @@ public final class ContainerVolumes {
         }
     }
 
-    /// Returns the volume with this name. Creates it and publishes an event if it is missing; an existing volume
-    /// keeps its labels.
+    /// Returns the requested volume. A missing volume is created, with an event; an existing volume keeps the old
+    /// labels.
     public Volumes.Volume ensure(Volumes.RequestedVolume request, Map<String, String> labels) throws IOException {
         Optional<String> reason = request.findError();
         if (reason.isPresent()) {
@@ -142,7 +155,7 @@ public final class ContainerVolumes {
         return volume;
     }
 
-    /// Removes a volume with its files, and publishes an event.
+    /// Deletes a volume with all files, and publishes an event. Does nothing if the volume does not exist.
     public void remove(String name) throws IOException {
         if (volumes.find(name).isPresent()) {
             volumes.remove(name);
@@ -150,7 +163,7 @@ public final class ContainerVolumes {
         }
     }
 
-    /// Removes the anonymous volumes of a removed container, unless other containers use them.
+    /// Removes those anonymous volumes of a removed container that no other container uses.
     void removeAnonymous(Container removed, Supplier<List<Container>> others) throws IOException {
         for (MountPlan mount : removed.plan().mounts()) {
             if (mount instanceof MountPlan.Volume volume

@@ -8,15 +8,15 @@ import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.regex.Pattern;
 
-/// Lists of cores and memory nodes in the kernel's format: `0-2,4`.
+/// Validates cpuset lists of CPU cores and memory nodes, in the kernel's format `0-2,4`.
 final class CpuLists {
     private static final Pattern LIST = Pattern.compile("[0-9]{1,4}(-[0-9]{1,4})?(,[0-9]{1,4}(-[0-9]{1,4})?)*");
 
     private CpuLists() {}
 
-    /// Checks that this host has all numbers of a list.
+    /// Verifies that a cpuset list is well-formed and that this host has all listed numbers, and returns the list.
     ///
-    /// @param kind `cpuset cpus` or `cpuset mems`
+    /// @param kind the string `cpuset cpus` or `cpuset mems`
     /// @throws ContainersException with dockerd's message
     static String validate(String list, String kind) throws ContainersException {
         if (list.isEmpty()) {
@@ -46,7 +46,8 @@ final class CpuLists {
         return ContainersException.invalid("Invalid value %s for %s: invalid format: %s".formatted(list, kind, list));
     }
 
-    /// A kernel without support for memory nodes has one.
+    /// Reads the list of online CPUs or memory nodes from sysfs. A kernel without NUMA support has the single node
+    /// `0`.
     private static String readOnlineList(String kind) {
         Path file = Path.of("/sys/devices/system", kind, "online");
         try {

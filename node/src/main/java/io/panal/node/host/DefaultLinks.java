@@ -10,10 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// `docker run --link` on the default network, which has no DNS: adds lines to the hosts file of the linking
-/// container.
+/// Implements `docker run --link` on the default network, which has no DNS, with lines in the linking container's
+/// `/etc/hosts`.
 ///
-/// On users' networks a link is an additional name, see [EndpointSettings#links].
+/// On user-defined networks, a link is an additional DNS name, see [EndpointSettings#links].
 final class DefaultLinks {
 
     private final ContainerLookup lookup;
@@ -24,9 +24,9 @@ final class DefaultLinks {
         this.networks = networks;
     }
 
-    /// Replaces the names in a request's links by ids, so that a link survives a rename.
+    /// Replaces the container names in a request's links by IDs, so that a link survives a rename.
     ///
-    /// @throws ContainersException if a linked container does not exist, or has no address of its own
+    /// @throws ContainersException if a linked container does not exist, or uses the host's network
     List<String> resolveToIds(HostConfig host) throws ContainersException {
         List<String> links = new ArrayList<>();
         for (Link link : Link.of(host)) {
@@ -45,7 +45,9 @@ final class DefaultLinks {
         return links.isEmpty() ? host.names().links() : links;
     }
 
-    /// @throws ContainersException unless all linked containers run on the default network
+    /// Verifies that all containers that a container links to are running on the default network.
+    ///
+    /// @throws ContainersException otherwise
     void requireTargetsRunning(Container container) throws ContainersException {
         for (LinkNames.ResolvedLink link : new LinkNames(lookup).linksOf(container)) {
             Container other = link.other();
@@ -61,7 +63,8 @@ final class DefaultLinks {
         }
     }
 
-    /// Returns lines `address name...` in dockerd's format; none for a container that has ended meanwhile.
+    /// Returns the `/etc/hosts` lines `address name...` for a container's links, in dockerd's format. A target
+    /// that has exited meanwhile is skipped.
     List<String> hostsLines(Container container) {
         List<String> lines = new ArrayList<>();
         for (LinkNames.ResolvedLink link : new LinkNames(lookup).linksOf(container)) {
@@ -91,7 +94,7 @@ final class DefaultLinks {
                 .findFirst();
     }
 
-    /// Returns running containers that link to this one.
+    /// Returns the running containers that have a link to the given container.
     List<Container> containersLinkingTo(Container container) {
         return lookup.all().stream()
                 .filter(candidate -> candidate.state().isRunning())

@@ -13,25 +13,32 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// A user's settings for a container in one network, in the API's format, which is also the stored one.
+/// A user's settings for a container in one network. The API's format is also the stored format.
 ///
-/// @param network name of the network
+/// @param network the name of the network
+/// @param asked the settings that the user requested
 public record EndpointSettings(String network, EndpointConfig asked) {
     private static final int SHORT_ID_LENGTH = 12;
 
+    /// Returns the static IPv4, IPv6 and link-local addresses that the user requested; a value that was not
+    /// requested is empty.
     public RequestedAddresses addresses() {
         return asked.ipamConfig()
                 .map(ipam -> new RequestedAddresses(ipam.ipv4Address(), ipam.ipv6Address(), ipam.linkLocalIps()))
                 .orElse(new RequestedAddresses("", "", List.of()));
     }
 
-    /// @throws InvalidNetworkException never for stored settings, because they were checked before
+    /// Parses the endpoint's driver options.
+    ///
+    /// @throws InvalidNetworkException if an option is invalid; never for stored settings, which were validated
+    ///     before
     EndpointOptions options() throws InvalidNetworkException {
         return EndpointOptions.of(asked.driverOpts());
     }
 
-    /// The MAC address that the user chose; empty if it was derived from the IP address. Clients that recreate a
-    /// container send the former one's MAC address from `inspect`.
+    /// Returns the MAC address that the user chose; empty if the address was derived from the IP address.
+    ///
+    /// Clients that recreate a container send the previous container's MAC address from `inspect`.
     public String mac() {
         String mac = asked.macAddress();
         String derivedMac = Stream.of(asked.ipAddress().split("\\."))
@@ -41,7 +48,7 @@ public record EndpointSettings(String network, EndpointConfig asked) {
         return mac.equalsIgnoreCase(derivedMac) ? "" : mac.toLowerCase(Locale.ROOT);
     }
 
-    /// Docker's `--link`: `TARGET:NAME` or `TARGET`.
+    /// Parses the endpoint's `--link` values, `TARGET:NAME` or `TARGET`, into DNS aliases on the network.
     List<TaskNetwork.Link> links(String networkId) {
         return asked.links().stream()
                 .map(link -> link.replaceFirst("^/", "").split(":", 2))
@@ -54,7 +61,7 @@ public record EndpointSettings(String network, EndpointConfig asked) {
         return network.equals(LocalNetwork.DEFAULT);
     }
 
-    /// The user's aliases and the container's short id; none on the default network.
+    /// Returns the user's aliases and the container's short ID; empty on the default network.
     private List<String> aliases(String containerId) {
         if (isDefault()) {
             return List.of();
@@ -64,7 +71,8 @@ public record EndpointSettings(String network, EndpointConfig asked) {
         return List.copyOf(aliases);
     }
 
-    /// The container's names on the network, its own first.
+    /// Returns the container's DNS names on the network: the container's name first, then the aliases and the
+    /// hostname. Empty on the default network.
     public List<String> dnsNames(String containerId, String name, String hostname) {
         if (isDefault()) {
             return List.of();

@@ -8,12 +8,14 @@ import java.util.TreeMap;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/// One line of `docker events`.
+/// An event of the Engine API: one line of `docker events`.
 ///
-/// @param type container, image, network, volume, service, node, secret or config
-/// @param labels the labels of a container; all its events share this map, which an image can make large
-/// @param scope local or swarm
-/// @param stack the stack of an object of the swarm; otherwise empty
+/// @param type the kind of object: container, image, network, volume, service, node, secret or config
+/// @param details the event's own attributes
+/// @param labels the labels of a container; all events of the container share this map, which an image can make
+///     large
+/// @param scope the word `local` or `swarm`
+/// @param stack the stack of a swarm object; otherwise empty
 public record EngineEvent(
         String type,
         String action,
@@ -27,12 +29,12 @@ public record EngineEvent(
         details = Map.copyOf(details);
     }
 
-    /// An event about something without labels.
+    /// Creates an event about an object that has no labels and no stack.
     public EngineEvent(String type, String action, String id, Map<String, String> details, String scope, Instant at) {
         this(type, action, id, details, Map.of(), scope, at, "");
     }
 
-    /// The labels, with the event's own attributes over them, ordered by name.
+    /// Returns the labels merged with the event's own attributes, which take precedence, sorted by name.
     public Map<String, String> attributes() {
         Map<String, String> all = new TreeMap<>(labels);
         all.putAll(details);
@@ -51,13 +53,15 @@ public record EngineEvent(
                 event.stack());
     }
 
-    /// A prune event.
+    /// Returns a `prune` event for a type of objects, with the current time.
     ///
-    /// @param bytes size of the removed files
+    /// @param bytes the size of the removed files
     static EngineEvent ofPrune(String type, long bytes) {
         return new EngineEvent(type, "prune", "", Map.of("reclaimed", String.valueOf(bytes)), "local", Instant.now());
     }
 
+    /// Serializes the event to the Engine API's JSON.
+    ///
     /// @param withLegacyFields whether to add the fields that old clients expect for containers and images
     public String json(boolean withLegacyFields) {
         ObjectNode node = JsonNodeFactory.instance.objectNode();

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Sends events to all listeners, and keeps the last 256 for `--since`, as dockerd does.
+/// Delivers the events of `docker events` to all listeners, and keeps the last 256 for `--since`, as dockerd does.
 public final class EventFeed {
     private static final int HISTORY_SIZE = 256;
     private static final int LISTENER_QUEUE_CAPACITY = 4096;
@@ -21,15 +21,17 @@ public final class EventFeed {
     private final List<Listener> listeners = new ArrayList<>();
     private long count;
 
-    /// Publishes an event of the swarm; each manager informs its own listeners. Never blocks.
+    /// Publishes a swarm event to this daemon's listeners; every manager does so separately. Never blocks.
     public void publish(ClusterEvent event) {
         publish(EngineEvent.of(event));
     }
 
-    /// Publishes events of the swarm's tasks. Docker has none, so only listeners that ask for the type `task`
-    /// receive them, and none is kept. Never blocks.
+    /// Publishes events of the swarm's tasks. Never blocks.
     ///
-    /// @param events called only if there is such a listener
+    /// Docker has no task events, so these events reach only listeners that request the type `task`, and are not
+    /// kept in the history.
+    ///
+    /// @param events the source of the events, which is called only if there is such a listener
     public synchronized void publishTasks(Supplier<List<ClusterEvent>> events) {
         List<Listener> taskListeners =
                 listeners.stream().filter(listener -> listener.wantsTasks).toList();
@@ -38,19 +40,19 @@ public final class EventFeed {
         }
     }
 
-    /// Publishes an event of this host. Never blocks.
+    /// Publishes an event about an object of this host, with the scope `local`. Never blocks.
     public void publishLocal(String type, String action, String id, Map<String, String> attributes, Instant at) {
         publish(new EngineEvent(type, action, id, attributes, "local", at));
     }
 
-    /// Publishes an event of a volume. Never blocks.
+    /// Publishes an event about a local volume, such as `create`. Never blocks.
     void publishVolume(String action, String name) {
         publishLocal("volume", action, name, Map.of("driver", "local"), Instant.now());
     }
 
-    /// Publishes a prune event. Never blocks.
+    /// Publishes a `prune` event for a type of objects. Never blocks.
     ///
-    /// @param bytes size of the removed files
+    /// @param bytes the size of the removed files
     public void publishPruned(String type, long bytes) {
         publish(EngineEvent.ofPrune(type, bytes));
     }
@@ -64,21 +66,25 @@ public final class EventFeed {
         listeners.forEach(listener -> listener.add(event));
     }
 
-    /// The number of events since the daemon's start.
+    /// Returns the number of events published since the daemon started.
     public synchronized long count() {
         return count;
     }
 
-    /// The number of present listeners.
+    /// Returns the number of currently subscribed listeners.
     public synchronized int listenerCount() {
         return listeners.size();
     }
 
-    /// Listens for new events, after those that were kept since `since`.
+    /// Subscribes to all events except task events. The listener first receives the retained events from `since`
+    /// on.
     public Listener listen(Instant since) {
         return listen(since, false);
     }
 
+    /// Subscribes to events. The listener first receives the retained events from `since` on, and must be closed
+    /// after use.
+    ///
     /// @param wantsTasks whether to include events of the swarm's tasks
     public synchronized Listener listen(Instant since, boolean wantsTasks) {
         var listener = new Listener(this, wantsTasks);
@@ -91,7 +97,8 @@ public final class EventFeed {
         listeners.remove(listener);
     }
 
-    /// A listener. One that is too slow is disconnected, so that waiting events do not fill the memory.
+    /// A subscription to the feed, with a bounded queue. A client that reads too slowly is disconnected, so that
+    /// queued events do not fill the memory.
     public static final class Listener implements AutoCloseable {
         private final EventFeed feed;
         private final boolean wantsTasks;
@@ -109,12 +116,13 @@ public final class EventFeed {
             }
         }
 
-        /// Returns the next event, or null if there was none in time.
+        /// Waits at most `millis` milliseconds for the next event; returns null on timeout.
         @Nullable
         public EngineEvent next(long millis) throws InterruptedException {
             return waiting.poll(millis, TimeUnit.MILLISECONDS);
         }
 
+        /// Returns whether events were lost because the listener's queue was full.
         public boolean hasOverflowed() {
             return behind;
         }

@@ -6,9 +6,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// Facts about this host, read each time, because its name or limits may change.
+/// This host's name, kernel, OS, CPU count and memory. The values are never cached, because the hostname and the
+/// limits may change.
 public record HostFacts(
         String hostname, String kernel, String system, String systemVersion, int cpus, long memoryBytes) {
+    /// Reads the current values from the kernel and `/etc/os-release`.
     public static HostFacts read() throws IOException {
         return new HostFacts(
                 readLine("/proc/sys/kernel/hostname"),
@@ -19,17 +21,18 @@ public record HostFacts(
                 CgroupLimits.memoryBytes());
     }
 
-    /// Docker's name: x86_64 or aarch64.
+    /// Returns the CPU architecture as Docker's `info` names it: `x86_64` or `aarch64`.
     public static String machine() {
         String name = System.getProperty("os.arch", "");
         return name.equals("amd64") ? "x86_64" : name;
     }
 
-    /// Go's and OCI's name: amd64 or arm64.
+    /// Returns the CPU architecture in the naming of Go and OCI: `amd64` or `arm64`.
     public static String architecture() {
         return Architectures.toGoName(machine());
     }
 
+    /// Returns whether this host uses cgroup v2.
     public static boolean isCgroupUnified() {
         return Files.exists(Path.of("/sys/fs/cgroup/cgroup.controllers"));
     }

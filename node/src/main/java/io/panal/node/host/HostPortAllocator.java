@@ -23,20 +23,21 @@ import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
-/// Reads the published ports of a request, and chooses host ports at each start where the user left them open:
-/// `-p 80`, `-p 8000-8010:80`, `-P`.
+/// Validates the published ports of a request, and allocates host ports at each start where the user left the port
+/// open: `-p 80`, `-p 8000-8010:80`, `-P`.
 final class HostPortAllocator {
     private static final PortBinding ANY_BINDING = new PortBinding("", "");
     private static final String NUMBER = "[0-9]{1,5}";
     private static final int LAST_PORT = 65535;
 
-    /// The ports of the containers that are starting, by their ids. The kernel still shows them as free.
+    /// The ports reserved for containers that are starting, by container ID. The kernel still reports these ports
+    /// as free.
     private final Map<String, Set<Integer>> reservedPorts = new HashMap<>();
 
     /// Returns the requested bindings, each with a host port. No other container gets these ports before
     /// [#releaseReservation].
     ///
-    /// @param imagePorts exposed ports, `port/protocol`
+    /// @param imagePorts the ports that the image exposes, as `port/protocol`
     synchronized Map<String, List<PortBinding>> allocate(Container container, List<String> imagePorts) throws IOException {
         ContainerDetails details = ContainerDetails.of(container);
         Map<String, List<PortBinding>> requested = new LinkedHashMap<>();
@@ -64,7 +65,7 @@ final class HostPortAllocator {
         return chosen;
     }
 
-    /// The container now holds its ports, or has failed to.
+    /// Drops a container's port reservations, after the container has bound the ports or has failed to.
     synchronized void releaseReservation(String id) {
         reservedPorts.remove(id);
     }
@@ -85,7 +86,9 @@ final class HostPortAllocator {
         return reservedPorts.values().stream().anyMatch(ports -> ports.contains(port));
     }
 
-    /// @param published empty, 0, a number or a range
+    /// Returns the host port for one binding, preferring a port of the last start.
+    ///
+    /// @param published the requested host port: empty, 0, a number or a range
     /// @param previous the ports of the last start, which clients may have noted
     private int selectPort(String published, String protocol, List<Integer> previous) throws IOException {
         if (isFixed(published)) {
@@ -121,7 +124,7 @@ final class HostPortAllocator {
         throw ContainersException.failure("no port of the host is free: other containers are taking the last ones");
     }
 
-    /// The binding's address of this host; empty for all.
+    /// Returns the binding's normalized host address; an empty string for all addresses.
     ///
     /// @throws ContainersException if ports cannot be published on this address
     private static String hostAddress(PortBinding binding) throws ContainersException {
@@ -142,7 +145,7 @@ final class HostPortAllocator {
                         .formatted(text));
     }
 
-    /// Finds the mistakes in a request's bindings.
+    /// Validates the port numbers and host addresses in a request's port bindings.
     static void check(Map<String, List<PortBinding>> bindings) throws ContainersException {
         for (var entry : bindings.entrySet()) {
             String target = entry.getKey().split("/", 2)[0];
@@ -156,7 +159,7 @@ final class HostPortAllocator {
         }
     }
 
-    /// One number is a range too.
+    /// Returns whether a string is a valid port range or a single port number.
     private static boolean isRange(String text) {
         return !text.contains("/") && ExposedPorts.range(text).isPresent();
     }
@@ -167,7 +170,8 @@ final class HostPortAllocator {
         }
     }
 
-    /// The ports of a container for which [#allocate] has run.
+    /// Converts a container's port bindings to the data plane's format. [#allocate] must have run for the
+    /// container.
     static List<TaskNetwork.HostPort> ports(ContainerDetails details) throws ContainersException {
         List<TaskNetwork.HostPort> ports = new ArrayList<>();
         for (var entry : details.ports().entrySet()) {

@@ -9,20 +9,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Finds an image by its name, its digest, its id, or the beginning of its id.
+/// Finds a stored image by name, digest, ID or ID prefix, and formats image names.
 public final class ImageNames {
     private final ImageStore store;
 
+    /// Creates a lookup over the images of a store.
     public ImageNames(ImageStore store) {
         this.store = store;
     }
 
-    /// @throws ContainersException with Docker's message for `create`
+    /// Returns the image with this name, digest, ID or ID prefix.
+    ///
+    /// @throws ContainersException with Docker's message for `create`, if there is no such image
     public StoredImage require(String text) throws ContainersException {
         return find(text).orElseThrow(() -> ContainersException.missing("No such image: " + familiar(text)));
     }
 
-    /// Returns the complete familiar name: `busybox:latest` for `busybox`.
+    /// Returns Docker's familiar form of a name with the default tag added: `busybox:latest` for `busybox`. An
+    /// invalid name is returned unchanged.
     public static String familiar(String text) {
         try {
             return Reference.parse(text).withDefaultTag().familiar();
@@ -31,7 +35,8 @@ public final class ImageNames {
         }
     }
 
-    /// The image as a user would write it.
+    /// Returns an image name in the short form that users write, without `docker.io/library/`. An invalid name is
+    /// returned unchanged.
     public static String shortName(String image) {
         try {
             Reference reference = Reference.parse(image);
@@ -41,6 +46,7 @@ public final class ImageNames {
         }
     }
 
+    /// Finds an image by name, digest, ID or ID prefix; empty if no image matches, or if the prefix is ambiguous.
     public Optional<StoredImage> find(String text) throws ContainersException {
         Optional<StoredImage> named = findByName(text);
         if (named.isPresent()) {
@@ -66,7 +72,8 @@ public final class ImageNames {
                 : Optional.empty();
     }
 
-    /// An image that was loaded or built has no name with its digest, and may have no name at all.
+    /// Finds the image for `name@digest` through the digest. An image that was loaded or built is not stored under
+    /// such a name, and may have no name at all.
     private Optional<StoredImage> findByDigest(String text) throws ContainersException {
         Reference requested;
         try {
@@ -93,15 +100,15 @@ public final class ImageNames {
         }
     }
 
-    /// Whether the text is the name of a damaged image.
+    /// Returns whether the name refers to a stored image that is corrupt.
     public boolean isDamaged(String text) throws ContainersException {
         Optional<String> name = storedName(text);
         return name.isPresent() && store.isDamaged(name.get());
     }
 
-    /// The damaged image with this name, or whose digest begins with at least 12 such digits.
+    /// Finds a corrupt image by name, or by a digest prefix of at least 12 digits.
     ///
-    /// @return its digest and all its names
+    /// @return the image's digest and all names
     public Optional<Map.Entry<String, List<String>>> findDamaged(String text) throws ContainersException {
         Optional<String> name = storedName(text).filter(store::has);
         String digits = text.replaceFirst("^sha256:", "");
@@ -111,7 +118,7 @@ public final class ImageNames {
                 .findFirst();
     }
 
-    /// The names of all images with a tag in a repository.
+    /// Returns a reference for each local tag of a repository, sorted by tag.
     public List<Reference> tagsOf(Reference repository) throws ContainersException {
         String beginning = repository.name() + ":";
         return store.list().stream()
@@ -124,7 +131,7 @@ public final class ImageNames {
                 .toList();
     }
 
-    /// Whether the text is an image's name, not an id.
+    /// Returns whether a string is the name of a stored image, as opposed to an ID.
     public boolean isName(String text) throws ContainersException {
         return findByName(text).isPresent();
     }

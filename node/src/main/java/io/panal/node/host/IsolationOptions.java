@@ -18,7 +18,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Reads the isolation options in `HostConfig`: devices, control groups, `/proc` and `/sys`, profiles.
+/// Validates and converts the isolation options in `HostConfig`: devices, cgroups, namespaces, `/proc` and `/sys`,
+/// and security profiles.
 final class IsolationOptions {
     private static final int OOM_SCORE_ADJ_MAX = 1000;
     static final String CONTAINER_MODE_PREFIX = "container:";
@@ -50,6 +51,8 @@ final class IsolationOptions {
         }
     }
 
+    /// Collects annotations, block I/O limits, CDI devices, the runtime and cgroup writability; empty if all are
+    /// at the default.
     private static Optional<IsolationPlan.ExtraSettings> extraOptions(HostConfig host, SecurityOptions options) {
         HostConfig.DiskRates rates = host.diskRates();
         List<IsolationPlan.DiskRate> limits = new ArrayList<>();
@@ -71,7 +74,8 @@ final class IsolationOptions {
         requested.forEach(device -> limits.add(new IsolationPlan.DiskRate(limit, device.path(), device.rate())));
     }
 
-    /// The client sends `--security-opt systempaths=unconfined` as two empty lists; null means the default.
+    /// Returns the requested masked and read-only paths; empty if the request has null for both, which means the
+    /// default. The client sends `--security-opt systempaths=unconfined` as two empty lists.
     private static Optional<IsolationPlan.Paths> protectedPaths(HostConfig.Rights rights) {
         return rights.maskedPaths().isPresent() || rights.readonlyPaths().isPresent()
                 ? Optional.of(new IsolationPlan.Paths(
@@ -104,11 +108,11 @@ final class IsolationOptions {
                 requested.ipcMode().equals("none") ? Optional.of(true) : Optional.empty());
     }
 
-    /// The mode of a namespace.
+    /// The requested mode of a PID, IPC or UTS namespace, such as `host` or `container:ID`.
     ///
-    /// @param privateModes values that mean a new namespace
+    /// @param privateModes the values that mean a new namespace
     private record NamespaceMode(String kind, String value, List<String> privateModes) {
-        /// The container whose namespace is to be shared.
+        /// Returns the container whose namespace is to be shared; empty unless the mode is `container:X`.
         Optional<String> sharedContainer() {
             return Optional.of(value)
                     .filter(text -> text.startsWith(CONTAINER_MODE_PREFIX))
@@ -117,6 +121,7 @@ final class IsolationOptions {
         }
     }
 
+    /// Returns true for a private cgroup namespace, false for the host's namespace, and empty for the default.
     private static Optional<Boolean> parseCgroupnsMode(String mode) throws ContainersException {
         return switch (mode) {
             case "" -> Optional.empty();
@@ -126,7 +131,8 @@ final class IsolationOptions {
         };
     }
 
-    /// Returns the path below the root of the control groups, as in dockerd without systemd.
+    /// Converts `--cgroup-parent` to a path below the cgroup root, as dockerd does without systemd; empty if
+    /// unset.
     private static Optional<String> parseCgroupParent(String group) throws ContainersException {
         if (List.of(group.split("/")).contains("..")) {
             throw ContainersException.invalid(
@@ -136,7 +142,7 @@ final class IsolationOptions {
         return path.isEmpty() ? Optional.empty() : Optional.of("/" + path);
     }
 
-    /// The limits that cannot be changed later.
+    /// Adds the memory settings that `docker update` cannot change: swappiness and `--oom-kill-disable`.
     static ExtraLimits withFixedLimits(HostConfig host, ExtraLimits limits) throws ContainersException {
         long swappiness = host.memorySwappiness().orElse(-1L);
         rejectIf(
@@ -147,6 +153,9 @@ final class IsolationOptions {
                 host.oomKillDisable().orElse(false));
     }
 
+    /// Validates and returns a request's swap, memory reservation, CPU shares and period, cpusets and block I/O
+    /// weight.
+    ///
     /// @param memoryBytes the memory limit, with which swap and reservation are compared
     /// @throws ContainersException with dockerd's message
     static ExtraLimits limits(Resources resources, long memoryBytes) throws ContainersException {

@@ -10,15 +10,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// A link on the default network gives a container another name: `/web/db` is the one that `web` knows as `db`.
+/// Resolves the additional container names that `--link` creates on the default network: `/web/db` is the
+/// container that `web` links to as `db`.
 public final class LinkNames {
     private final ContainerLookup lookup;
 
+    /// Creates a resolver that finds the targets of links through `lookup`.
     public LinkNames(ContainerLookup lookup) {
         this.lookup = lookup;
     }
 
-    /// @param target the other container: any name in a request, its id once it is stored
+    /// A parsed `--link TARGET:ALIAS` option.
+    ///
+    /// @param target the linked container: any name in a request, and the ID once stored
     record Link(String target, String alias) {
         static List<Link> of(HostConfig host) {
             return List.of("", "default", LocalNetwork.DEFAULT)
@@ -27,7 +31,7 @@ public final class LinkNames {
                     : List.of();
         }
 
-        /// Reads `TARGET:ALIAS`, where the alias may be a path of names, or `TARGET`.
+        /// Parses `TARGET` or `TARGET:ALIAS`, where the alias may be a path of names.
         private static Link parse(String text) {
             String[] parts = text.split(":", 2);
             return new Link(parts[0], lastSegment(parts[parts.length - 1]));
@@ -38,13 +42,14 @@ public final class LinkNames {
         }
     }
 
+    /// A link whose target has been resolved to an existing container.
     record ResolvedLink(Container other, String alias) {}
 
     private static String lastSegment(String path) {
         return path.substring(path.lastIndexOf('/') + 1);
     }
 
-    /// A link ends when its target is removed.
+    /// Returns a container's links, without links whose target has been removed.
     List<ResolvedLink> linksOf(Container container) {
         return Link.of(ContainerDetails.of(container).hostConfig()).stream()
                 .flatMap(link -> lookup.find(link.target()).map(other -> new ResolvedLink(other, link.alias())).stream())
@@ -55,7 +60,8 @@ public final class LinkNames {
         return "/%s/%s".formatted(container.plan().name(), link.alias());
     }
 
-    /// A container's links as `inspect` shows them; empty if it never had any on the default network.
+    /// Returns a container's links in the format of `inspect`; empty if the container never had links on the
+    /// default network.
     public Optional<List<String>> formatLinks(Container container) {
         return Link.of(ContainerDetails.of(container).hostConfig()).isEmpty()
                 ? Optional.empty()
@@ -64,7 +70,7 @@ public final class LinkNames {
                         .toList());
     }
 
-    /// The names that these containers give to others, by the others' ids.
+    /// Returns the link names, such as `/web/db`, that these containers create, by the ID of the linked container.
     public Map<String, List<String>> namesByTargetId(List<Container> containers) {
         Map<String, List<String>> names = new HashMap<>();
         for (Container container : containers) {
@@ -75,17 +81,17 @@ public final class LinkNames {
         return names;
     }
 
-    /// Whether a name has the form of a link's.
+    /// Returns whether a name has the form of a link name, `container/alias`.
     public static boolean isLink(String name) {
         return name.lastIndexOf('/') > 0;
     }
 
-    /// The name of the container that has a link.
+    /// Returns the linking container's part of a link name: `web` for `/web/db`.
     static String owner(String name) {
         return name.substring(0, name.lastIndexOf('/')).replaceFirst("^/", "");
     }
 
-    /// A container's stored links but the one with this name.
+    /// Returns a container's stored links, except for the link with this name.
     static List<String> linksWithout(ContainerDetails details, String name) {
         return Link.of(details.hostConfig()).stream()
                 .filter(link -> !link.alias().equals(lastSegment(name)))
@@ -93,7 +99,7 @@ public final class LinkNames {
                 .toList();
     }
 
-    /// As [ContainerLookup#require], and also by a link's name.
+    /// Returns a container by link name, or else as [ContainerLookup#require] does.
     public Container require(String name) throws ContainersException {
         Optional<Container> linked = isLink(name)
                 ? lookup.find(owner(name)).stream()

@@ -8,16 +8,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// What a request may say about mounts, whatever the host has. The messages are dockerd's.
+/// Parses and validates the mounts of a create request, independently of the host's state. The messages are
+/// dockerd's.
 final class MountRules {
     private static final String PROPAGATION = "r?(private|shared|slave)";
-    /// The options after the target of `-v`. At most one of each kind may be given.
+    /// The patterns of the options after the target of `-v`. At most one option from each group is allowed.
     private static final List<String> OPTION_GROUPS =
             List.of("ro|rw", "z|Z", "nocopy", PROPAGATION, "consistent|cached|delegated");
 
     private MountRules() {}
 
-    /// Finds mistakes before the first volume or directory is created.
+    /// Validates all mounts of a request, before the first volume or directory is created.
     static void check(HostConfig.Files files) throws ContainersException {
         for (Mount mount : files.mounts()) {
             check(mount);
@@ -33,7 +34,7 @@ final class MountRules {
         }
     }
 
-    /// Reads `[source:]target[:options]`; a source that is not a path is a volume's name.
+    /// Parses a `-v` value, `[source:]target[:options]`. A source that is not a path is a volume name.
     static Mount parse(String text) throws ContainersException {
         List<String> parts = List.of(text.split(":", -1));
         String unreadable = "invalid volume specification: '%s'".formatted(text);
@@ -71,6 +72,8 @@ final class MountRules {
                 Optional.empty());
     }
 
+    /// Validates a `--volumes-from` value, and returns whether the value has the option `ro`.
+    ///
     /// @param from a container, optionally followed by a colon and options
     static boolean isReadOnlyVolumesFrom(String from) throws ContainersException {
         if (from.isEmpty()) {
@@ -151,7 +154,8 @@ final class MountRules {
                 "subpath must be a relative path within the volume");
     }
 
-    /// A service may have all options of mount(8), because it has nothing like `--tmpfs`.
+    /// Rejects options other than `exec` and `noexec` in `--mount type=tmpfs` of a user's container. A service may
+    /// use all options of mount(8), because services have nothing like `--tmpfs`.
     static void checkTmpfsOptions(HostConfig.Files files) throws ContainersException {
         String wrong = "invalid mount config for type \"tmpfs\": invalid option";
         for (Mount mount : files.mounts()) {

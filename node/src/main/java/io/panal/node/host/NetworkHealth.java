@@ -3,10 +3,10 @@ package io.panal.node.host;
 import io.panal.network.plan.Deviation;
 import java.util.List;
 
-/// A node's report about its networks.
+/// The result of checking one node's networks.
 ///
-/// @param differences between the kernel's state and the wanted one
-/// @param problems what the node cannot do, each a sentence for an operator
+/// @param differences the deviations of the kernel's state from the desired state
+/// @param problems the messages for an operator about functions that the node cannot provide
 public record NetworkHealth(List<Deviation> differences, List<String> problems) {
     public NetworkHealth {
         differences = List.copyOf(differences);

@@ -4,9 +4,10 @@ import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.plan.Container;
 import java.io.IOException;
 
-/// Removes the swarm's networks from this host's containers after the host has left the swarm. The containers stay on
-/// their other networks and start without the removed ones, as in dockerd.
+/// Removes swarm networks from this host's containers after the host has left the swarm. The containers keep all
+/// other networks and can still start, as in dockerd.
 public record PreviousSwarmNetworks(Containers containers, ContainerNetworks networks) {
+    /// Removes every network that is not local from the stored settings of all containers.
     public void removeSwarmNetworks() throws IOException {
         for (Container container : containers.list()) {
             ContainerDetails now = ContainerDetails.of(container);

@@ -18,9 +18,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Refuses the values of a create request that dockerd refuses, in its words.
+/// Rejects the values in a create request that dockerd rejects, with dockerd's messages.
 ///
-/// It runs before the image is looked for: after a 404 a client pulls the image, only to be refused afterwards.
+/// The validation runs before the image lookup: after a 404, a client would pull the image only to be rejected
+/// afterwards.
 final class RequestRules {
     private static final List<String> BUILT_IN_NETWORKS = List.of("default", LocalNetwork.DEFAULT, "host", "none");
 
@@ -108,7 +109,7 @@ final class RequestRules {
         }
     }
 
-    /// Whether a text is empty, or the address of one host.
+    /// Returns whether a string is empty, or is an IP address of the given family other than the wildcard address.
     private static boolean isEmptyOrHostAddress(String text, Class<? extends InetAddress> family) {
         return text.isEmpty()
                 || parseAddress(text)
@@ -116,7 +117,8 @@ final class RequestRules {
                         .isPresent();
     }
 
-    /// Java also reads short forms such as `10.1`, and brackets; Go does not.
+    /// Parses an IP address as strictly as Go does; empty if invalid. Java alone would also accept brackets, and
+    /// short forms such as `10.1`.
     private static Optional<InetAddress> parseAddress(String text) {
         try {
             return text.matches("([0-9]+\\.){3}[0-9]+|[0-9a-fA-F.]*:[0-9a-fA-F:.]+")

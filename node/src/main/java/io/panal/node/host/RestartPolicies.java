@@ -3,10 +3,12 @@ package io.panal.node.host;
 import io.panal.containers.plan.ContainersException;
 import io.panal.core.host.RestartPolicy;
 
-/// Checks the restart policies of requests: `docker run --restart`.
+/// Validates the restart policies in requests, as set by `docker run --restart`.
 public final class RestartPolicies {
     private RestartPolicies() {}
 
+    /// Validates a restart policy's name and retry count.
+    ///
     /// @throws ContainersException with dockerd's message
     public static void check(RestartPolicy policy) throws ContainersException {
         int most = policy.maximumRetryCount();
@@ -27,6 +29,7 @@ public final class RestartPolicies {
         }
     }
 
+    /// Returns whether a policy ever restarts a container, which holds for every name except empty and `no`.
     public static boolean isEnabled(RestartPolicy policy) {
         return !policy.name().isEmpty() && !policy.name().equals("no");
     }

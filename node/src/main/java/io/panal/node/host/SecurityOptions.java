@@ -7,24 +7,27 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/// `SecurityOpt` of a container: `docker run --security-opt`, each as `name=value` or, from old clients,
+/// A container's parsed `--security-opt` options, each written as `name=value` or, by old clients, as
 /// `name:value`.
 ///
-/// @param noNewPrivileges whether set-user-id programs cannot gain rights
-/// @param filtered        whether system calls are filtered
-/// @param seccomp         profile of the filter, if it is not the default one
-/// @param appArmor        name of a profile, if it is not the default one
-/// @param writableCgroups  whether it may change its control groups; by default only a privileged container may
+/// @param noNewPrivileges whether setuid programs cannot gain privileges
+/// @param filtered whether seccomp filters system calls
+/// @param seccomp the seccomp profile; empty for the default
+/// @param appArmor the name of the AppArmor profile; empty for the default
+/// @param writableCgroups whether the container may write to cgroups; by default only a privileged container may
 record SecurityOptions(
         boolean noNewPrivileges,
         boolean filtered,
         Optional<String> seccomp,
         Optional<String> appArmor,
         Optional<Boolean> writableCgroups) {
-    /// Docker's name for its default profile; compose files that use it get ours.
+    /// The name of Docker's default AppArmor profile. Compose files that use this name get Panal's default
+    /// profile.
     private static final String DOCKER_APPARMOR_PROFILE = "docker-default";
 
-    /// @throws ContainersException with dockerd's message if it has one
+    /// Parses `HostConfig.SecurityOpt`. Later options override earlier options.
+    ///
+    /// @throws ContainersException for an invalid option, with dockerd's message where dockerd has a message
     static SecurityOptions of(List<String> options) throws ContainersException {
         var read = new SecurityOptions(false, true, Optional.empty(), Optional.empty(), Optional.empty());
         for (String option : options) {
@@ -78,12 +81,12 @@ record SecurityOptions(
         };
     }
 
-    /// Whether this host has SELinux; without it, dockerd accepts labels and ignores them.
+    /// Returns whether this host has SELinux. Without SELinux, dockerd accepts and ignores labels.
     static boolean hasSelinux() {
         return Files.exists(Path.of("/sys/fs/selinux/enforce"));
     }
 
-    /// Whether an option sets an SELinux label.
+    /// Returns whether a security option sets an SELinux label.
     static boolean isLabel(String option) {
         return option.matches("label[=:](?!disable$).*");
     }

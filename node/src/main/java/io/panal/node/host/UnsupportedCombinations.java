@@ -14,10 +14,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/// Refuses options that are supported, but not together or not on this host. Options that a container can do without
-/// are omitted with a warning.
+/// Rejects container options that are supported, but not in combination or not on this host. An option that a
+/// container can do without is ignored with a warning.
 public final class UnsupportedCombinations {
-    /// The lowest bit of the first byte marks multicast addresses.
+    /// Matches a unicast MAC address. The lowest bit of the first byte marks multicast addresses.
     private static final Pattern UNICAST_MAC = Pattern.compile("[0-9a-f][02468ace](:[0-9a-f]{2}){5}", Pattern.CASE_INSENSITIVE);
 
     public static final String BLKIO_WEIGHT_WARNING =
@@ -25,8 +25,10 @@ public final class UnsupportedCombinations {
 
     private UnsupportedCombinations() {}
 
-    /// @throws ContainersException naming the option
-    /// @throws ContainersException for an unknown stop signal
+    /// Rejects conflicting network and namespace options, invalid MAC addresses and an unknown stop signal in a
+    /// create request.
+    ///
+    /// @throws ContainersException with a message that names the option
     static void validate(CreateContainer body) throws IOException {
         HostConfig host = body.hostConfig();
         String network = host.namespaces().networkMode();
@@ -56,7 +58,8 @@ public final class UnsupportedCombinations {
         }
     }
 
-    /// If a container shares another's network, only that one can have network options.
+    /// Rejects network options for the mode `container:X`, because only container X can configure the shared
+    /// network.
     private static void rejectOwnNetworkOptions(ContainerConfig config, HostConfig host) throws ContainersException {
         HostConfig.Names names = host.names();
         rejectConflictIf(!config.hostname().isEmpty(), "hostname and the network mode");
@@ -90,7 +93,7 @@ public final class UnsupportedCombinations {
         }
     }
 
-    /// Refuses text that is no MAC address, and multicast addresses.
+    /// Rejects a malformed or multicast MAC address. An empty string is accepted.
     public static void validateMac(String mac) throws ContainersException {
         if (!mac.isEmpty() && !UNICAST_MAC.matcher(mac).matches()) {
             throw ContainersException.invalid(
@@ -98,7 +101,7 @@ public final class UnsupportedCombinations {
         }
     }
 
-    /// Returns dockerd's warnings for disk weights that this host's kernel does not support.
+    /// Returns dockerd's warnings for requested block I/O weights that this host's kernel does not support.
     static List<String> blkioWeightWarnings(HostConfig host, Cgroups.DiskWeights supported) {
         List<String> warnings = new ArrayList<>();
         if (host.resources().blkioWeight() != 0 && !supported.whole()) {
@@ -111,7 +114,8 @@ public final class UnsupportedCombinations {
         return warnings;
     }
 
-    /// Returns what the client prints after `WARNING: `.
+    /// Returns the warnings about options that are ignored or risky on this host, which the client prints after
+    /// `WARNING: `.
     static List<String> warnings(HostConfig host) {
         List<String> warnings = new ArrayList<>();
         if (!SecurityOptions.hasSelinux() && host.rights().securityOpt().stream().anyMatch(SecurityOptions::isLabel)) {

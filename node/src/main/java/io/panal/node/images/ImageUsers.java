@@ -10,10 +10,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The containers that use each image, as their own or as a mount.
+/// An index of the containers that use each image, as the root file system or as a mount.
 ///
-/// @param byId containers by image id
+/// @param byId the containers by image ID
 public record ImageUsers(Map<String, List<Container>> byId) {
+    /// Builds the index from all containers of this host, including stopped containers.
     public static ImageUsers of(Containers containers) throws ContainersException {
         Map<String, String> ids = new HashMap<>();
         for (StoredImage image : containers.images().list()) {
@@ -36,6 +37,7 @@ public record ImageUsers(Map<String, List<Container>> byId) {
         return new ImageUsers(users);
     }
 
+    /// Returns the containers that use an image; empty if the image is unused.
     public List<Container> containersUsing(StoredImage image) {
         return byId.getOrDefault(image.configuration().id(), List.of());
     }

@@ -7,13 +7,15 @@ import java.io.IOException;
 import java.util.Base64;
 import tools.jackson.databind.JsonNode;
 
-/// Reads Docker's `X-Registry-Auth`: credentials as JSON in base 64 (RFC 4648, URL alphabet, with or without
-/// padding).
+/// Parses Docker's `X-Registry-Auth` header: credentials as JSON in Base64 (RFC 4648, URL alphabet, with or
+/// without padding).
 public final class RegistryAuth {
     private RegistryAuth() {}
 
-    /// @param text an empty text and `{}` mean anonymous access
-    /// @throws IOException if the text is unreadable
+    /// Decodes the header's value to registry credentials.
+    ///
+    /// @param text the value; an empty string and `{}` mean anonymous access
+    /// @throws IOException if the value is not valid Base64 or JSON
     public static RegistryCredentials read(String text) throws IOException {
         if (text.isEmpty()) {
             return RegistryCredentials.anonymous();
@@ -27,7 +29,7 @@ public final class RegistryAuth {
         }
     }
 
-    /// Reads the same fields from the body of a login.
+    /// Reads registry credentials from a JSON object, such as the body of a login request.
     public static RegistryCredentials of(JsonNode tree) {
         return RegistryCredentials.of(
                 field(tree, "username"),

@@ -26,7 +26,7 @@ import java.util.concurrent.locks.ReentrantLock;
 /// Provides the images of tasks: from this host's store, from other nodes, or from a registry.
 public final class TaskImages implements ImageSource {
     private static final System.Logger LOG = System.getLogger(TaskImages.class.getName());
-    /// Tasks of one service start together, so a registry's answer for one of them is reused for the others.
+    /// The time for which the result of a pull is reused, because the tasks of one service start together.
     private static final Duration CACHE_VALIDITY = Duration.ofSeconds(5);
 
     private final LocalImages local;
@@ -35,20 +35,27 @@ public final class TaskImages implements ImageSource {
     private final Map<String, ReentrantLock> pullLocks = new ConcurrentHashMap<>();
     private final Map<String, PullResult> recentPulls = new ConcurrentHashMap<>();
 
+    /// The cached result of a recent pull.
+    ///
+    /// @param failure the reason why the pull failed; empty on success
     private record PullResult(Stopwatch age, Optional<String> failure) {
         boolean isFresh() {
             return !age.hasReached(CACHE_VALIDITY);
         }
     }
 
-    /// @param sharing fetches images from other nodes
+    /// Creates an image source on this host's store.
+    ///
+    /// @param sharing the component that fetches images from other nodes
     public TaskImages(LocalImages local, SharedImages sharing) {
         this.local = local;
         this.store = local.store();
         this.sharing = sharing;
     }
 
-    /// A tag that no registry has means the image that the manager had under it, if it had one.
+    /// Makes a task's image available on this node, and returns the image's name in the store.
+    ///
+    /// A tag that no registry has falls back to the image that the manager had under that tag, if any.
     @Override
     public String ensure(TaskImage requested) throws IOException, InterruptedException {
         if (requested.managerDigest().isEmpty()) {
@@ -63,7 +70,8 @@ public final class TaskImages implements ImageSource {
         if (local.isEmpty()) {
             return ensure(pinned, requested);
         }
-        // A registry that is down must not replace what it gave this node by the manager's older copy.
+        // While the registry is down, an image that this node has pulled must not be replaced by the manager's
+        // older copy.
         boolean isPulled = store.has(tag.name() + "@" + local.get().digest());
         if (isPulled || local.get().digest().equals(requested.managerDigest())) {
             return tag.storeName();
@@ -85,9 +93,11 @@ public final class TaskImages implements ImageSource {
         return image.configuration().architecture();
     }
 
-    /// Provides an image like dockerd: a stored digest is not requested again; a tag is, and the stored
-    /// image is used if no registry has it. Images with a digest also come from other nodes of the swarm.
-    /// An image's id means that image on this node, and no registry is asked for it.
+    /// Makes an image available as dockerd does, and returns the image's name in the store.
+    ///
+    /// A stored digest is not pulled again. A tag is always pulled, and the stored image is used if no registry
+    /// has the tag. An image with a digest may also come from other nodes of the swarm. An image ID refers to an
+    /// image on this node, and no registry is queried.
     private String ensure(String text, TaskImage requested) throws IOException, InterruptedException {
         if (text.matches("sha256:[0-9a-f]{64}")) {
             return store.list().stream()
@@ -112,9 +122,9 @@ public final class TaskImages implements ImageSource {
         }
     }
 
-    /// Pulls an image, unless its digest is here.
+    /// Pulls an image unless the digest is already stored. Concurrent and recent requests share one pull.
     ///
-    /// @return why that failed; empty if it did not
+    /// @return the reason why the pull failed; empty on success
     private Optional<String> pullIfNeeded(Reference name, TaskImage requested) throws IOException, InterruptedException {
         String key = name.storeName();
         if (name.digest().isPresent() && aliasIfStored(name.digest().get(), key)) {
@@ -127,7 +137,8 @@ public final class TaskImages implements ImageSource {
             if (response == null || !response.isFresh()) {
                 Stopwatch sinceRequest = Stopwatch.start();
                 Optional<String> refusal = tryPull(name, requested);
-                // A slow failure counts from its end, or each task that has waited for it would wait for its own.
+                // The age of a failure counts from the end of the pull, or each waiting task would repeat the slow
+                // pull.
                 response = new PullResult(refusal.isPresent() ? Stopwatch.start() : sinceRequest, refusal);
                 recentPulls.put(key, response);
             }
@@ -138,8 +149,10 @@ public final class TaskImages implements ImageSource {
         }
     }
 
-    /// An image that was built here has no name with its digest. It gets one, so that a later build with the same
-    /// tag does not remove it.
+    /// Returns whether an image with this digest is stored, and adds `key` as a name if necessary.
+    ///
+    /// A locally built image has no digest name. The new name keeps a later build with the same tag from removing
+    /// the image.
     private boolean aliasIfStored(Digest digest, String key) throws IOException {
         if (store.has(key)) {
             return true;
@@ -151,6 +164,8 @@ public final class TaskImages implements ImageSource {
         return other.isPresent();
     }
 
+    /// Pulls an image from the registry or from other nodes, and returns the reason for a failure; empty on
+    /// success.
     private Optional<String> tryPull(Reference name, TaskImage requested) {
         try {
             Puller.Order order = new Puller.Order(

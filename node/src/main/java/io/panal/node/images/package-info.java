@@ -1,6 +1,6 @@
-/// The images of this node's tasks, and who uses an image. Start at [TaskImages].
+/// Provides the images of this node's tasks, and finds the containers that use an image. Start at [TaskImages].
 ///
-/// **Invariant:** tasks that need one image at the same time cause one pull.
+/// **Invariant:** tasks that need the same image at the same time cause a single pull.
 @NullMarked
 package io.panal.node.images;
 

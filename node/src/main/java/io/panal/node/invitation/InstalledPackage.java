@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 
-/// The Debian package from which this host's Panal was installed, rebuilt from the installed files.
+/// Rebuilds, from the installed files, the Debian package from which this host's Panal was installed.
 final class InstalledPackage {
     private static final System.Logger LOG = System.getLogger(InstalledPackage.class.getName());
     private static final String NOT_INSTALLED =
@@ -23,16 +23,20 @@ final class InstalledPackage {
     private final Path directory;
     private final ReentrantLock buildLock = new ReentrantLock();
 
-    /// @param packer path of `setup/package/pack`
+    /// Creates an instance that builds the package on demand.
+    ///
+    /// @param packer the path of `setup/package/pack`
     /// @param directory the directory for built packages
     InstalledPackage(Path packer, Path directory) {
         this.packer = packer;
         this.directory = directory;
     }
 
-    /// Version and architecture as dpkg names them.
+    /// The version and architecture of the installed package, in dpkg's notation.
     record Metadata(String version, String architecture) {}
 
+    /// Returns the version and architecture of the installed package.
+    ///
     /// @throws HttpRefusal if Panal was not installed from a package
     Metadata readMetadata() throws IOException {
         if (!Files.isExecutable(packer)) {
@@ -46,7 +50,7 @@ final class InstalledPackage {
         return new Metadata(words[1], words[2]);
     }
 
-    /// Builds the package in advance.
+    /// Starts building the package in the background, before a host requests the download.
     void prepare() {
         Thread _ = Thread.ofVirtual().name("own-package").start(() -> {
             try {
@@ -57,7 +61,7 @@ final class InstalledPackage {
         });
     }
 
-    /// Returns the package. Builds it on the first call, which takes some seconds.
+    /// Returns the path of the package file. The first call builds the package, which takes a few seconds.
     Path file() throws IOException {
         try {
             buildLock.lockInterruptibly();
@@ -75,7 +79,9 @@ final class InstalledPackage {
         }
     }
 
-    /// @param output the program's output
+    /// The outcome of running the packer program.
+    ///
+    /// @param output the program's stdout and stderr
     private record Result(boolean isSuccess, String output) {}
 
     private Result runPacker(List<String> arguments) throws IOException {

@@ -8,9 +8,9 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Base64;
 
-/// The secret of an invitation, which an invited host sends.
+/// A random, expiring token that an invited host presents to install Panal and join the swarm.
 final class InvitationSecret {
-    /// As many bits as the connection's key.
+    /// The length of a secret, which has as many bits as the connection's key.
     private static final int SECRET_BYTES = 32;
 
     private static final SecureRandom RANDOM = new SecureRandom();
@@ -29,7 +29,7 @@ final class InvitationSecret {
         expiry = Deadline.after(validity);
     }
 
-    /// Contains only characters that need no escaping in a URL.
+    /// Returns the secret as a string that needs no escaping in a URL.
     String text() {
         return text;
     }
@@ -38,7 +38,7 @@ final class InvitationSecret {
         return role;
     }
 
-    /// The ticket at the time of the invitation; hosts never get a later one.
+    /// Returns the join ticket from the time of the invitation. An invited host never gets a later ticket.
     JoinTicket ticket() {
         return ticket;
     }
@@ -47,7 +47,7 @@ final class InvitationSecret {
         return expiry;
     }
 
-    /// Compares in constant time.
+    /// Returns whether a presented string equals this secret, comparing in constant time.
     boolean matches(String candidate) {
         return MessageDigest.isEqual(
                 text.getBytes(StandardCharsets.US_ASCII), candidate.getBytes(StandardCharsets.US_ASCII));

@@ -25,10 +25,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// Invitations to this manager's swarm; several may be open at once. They end when they expire or are revoked, when
-/// their join token is rotated, when this node stops being a manager of that swarm, and with the daemon.
+/// Serves invitations that let new hosts install Panal and join this manager's swarm. Several invitations may be
+/// open at once.
+///
+/// An invitation ends on expiry or revocation, when the join token is rotated, when this node stops being a
+/// manager of that swarm, and when the daemon exits.
 public final class Invitations implements Closeable {
-    /// Default port for invited hosts.
+    /// The default TCP port that invited hosts connect to.
     public static final int DEFAULT_PORT = 2378;
 
     private static final System.Logger LOG = System.getLogger(Invitations.class.getName());
@@ -36,7 +39,8 @@ public final class Invitations implements Closeable {
     private static final String PACKAGE_PATH = "/panal.deb";
     private static final String EXPIRED_MESSAGE =
             "this invitation has expired, or the command is incomplete: run panal swarm invite on a manager for a new one";
-    /// A host that began in time can still fetch the package, and one that comes late gets an explanation.
+    /// The time for which the port stays open after an invitation expires. A host that began in time can still
+    /// download the package, and a late host gets an explanation.
     private static final Duration GRACE = Duration.ofMinutes(10);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
@@ -48,22 +52,30 @@ public final class Invitations implements Closeable {
     private final ReentrantLock lock = new ReentrantLock();
     private Optional<PinnedListener> listener = Optional.empty();
 
-    /// @param packer program that builds the package from the installed files, `setup/package/pack`
-    /// @param packages directory for built packages
+    /// Creates the service, without opening a port yet.
+    ///
+    /// @param packer the program that builds the package from the installed files, `setup/package/pack`
+    /// @param packages the directory for built packages
     public Invitations(Path packer, Path packages, JoinTicket.Issuer issuer, NodeListeners firewall) {
         ownPackage = new InstalledPackage(packer, packages);
         this.issuer = issuer;
         this.firewall = firewall;
     }
 
-    /// @param port 0 means the port that is already open, otherwise [#DEFAULT_PORT]
+    /// The options of `panal swarm invite`.
+    ///
+    /// @param port the TCP port; 0 means the port that is already open, or else [#DEFAULT_PORT]
     public record Request(NodeRole role, Duration validity, int port) {}
 
-    /// @param url URL of the script; the part after `?` is the secret
-    /// @param pin the server's key, in the form of curl's and wget's option `--pinnedpubkey`
+    /// The data that an invited host needs to download the join script securely.
+    ///
+    /// @param url the URL of the script; the part after `?` is the secret
+    /// @param pin the hash of the server's key, for the option `--pinnedpubkey` of curl and wget
     public record Invitation(String url, String pin) {}
 
-    /// @throws HttpRefusal if no invitation is possible, with what to do
+    /// Creates an invitation, and opens the HTTPS port if necessary.
+    ///
+    /// @throws HttpRefusal with the remedy, if no invitation is possible
     public Invitation open(Request request) throws IOException {
         JoinTicket ticket = issuer.ticket(request.role());
         InstalledPackage.Metadata _ = ownPackage.readMetadata();
@@ -99,8 +111,10 @@ public final class Invitations implements Closeable {
         return opened;
     }
 
-    /// Closes the port after its last invitation. Invitations also end while no host asks, so that a later
-    /// promotion does not revive them.
+    /// Periodically removes ended invitations, and closes the port after the last invitation.
+    ///
+    /// Invitations must end even while no host connects, so that a later promotion of this node does not revive an
+    /// invitation.
     private void expireInvitations(PinnedListener port) {
         while (listener().equals(Optional.of(port))) {
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
@@ -122,7 +136,7 @@ public final class Invitations implements Closeable {
         }
     }
 
-    /// Ends all invitations and interrupts present downloads.
+    /// Ends all invitations, closes the port and aborts running downloads.
     public void revoke() {
         lock.lock();
         try {

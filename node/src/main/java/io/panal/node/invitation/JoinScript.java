@@ -5,11 +5,13 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
-/// Creates the script that an invited host runs: `join.sh` with its values.
+/// Generates the shell script that an invited host runs, from the template `join.sh`.
 final class JoinScript {
     private JoinScript() {}
 
-    /// @param values the values by their names in the script, such as `ROLE`; may contain any text
+    /// Returns the join script with all placeholders replaced by shell-quoted values.
+    ///
+    /// @param values the values by placeholder name, such as `ROLE`; a value may contain any text
     static String of(Map<String, String> values) throws IOException {
         try (InputStream file = JoinScript.class.getResourceAsStream("join.sh")) {
             if (file == null) {
@@ -23,7 +25,7 @@ final class JoinScript {
         }
     }
 
-    /// A script that prints an error.
+    /// Returns a shell script that prints an error to stderr and exits with status 1.
     static String errorScript(String reason) {
         return "echo %s >&2\nexit 1\n".formatted(shellQuote("panal: " + reason));
     }

@@ -23,7 +23,8 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.Map;
 
-/// Answers invited hosts by HTTPS, with a new key that exists only in memory.
+/// An HTTPS server for invited hosts, which authenticate the server by public key pinning. The key is new, and
+/// exists only in memory.
 final class PinnedListener implements Closeable {
     private static final Duration VALIDITY = Duration.ofDays(30);
 
@@ -37,11 +38,13 @@ final class PinnedListener implements Closeable {
         this.pin = pin;
     }
 
-    /// @param advertised address at which hosts reach this one; may be a gateway's
+    /// Generates a key, and starts listening on a port.
+    ///
+    /// @param advertised the address at which other hosts reach this host; may belong to a gateway
     /// @throws HttpRefusal if the port is in use
     static PinnedListener open(InetAddress advertised, int port, Handler handler) throws IOException {
         KeyPair key = SigningRequest.newKey();
-        // Clients check only the key, so the certificate's authority is not kept.
+        // Clients verify only the key, so the issuing CA is discarded.
         X509Certificate certificate = CertificateAuthority.create(Instant.now())
                 .issue(
                         new SigningRequest(key.getPublic()),
@@ -71,7 +74,7 @@ final class PinnedListener implements Closeable {
         return address.getPort();
     }
 
-    /// The key in the form of curl's and wget's option `--pinnedpubkey`.
+    /// Returns the hash of the server's public key, for the option `--pinnedpubkey` of curl and wget.
     String pin() {
         return pin;
     }

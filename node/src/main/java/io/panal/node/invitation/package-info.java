@@ -1,7 +1,7 @@
-/// Invitations for hosts without Panal: a host that sends an invitation's secret gets a script and the package from
-/// which this manager was installed, and joins the swarm. Start at [Invitations].
+/// Invites hosts without Panal into the swarm. A host that presents an invitation's secret receives a script and
+/// the package from which this manager was installed, and then joins. Start at [Invitations].
 ///
-/// **Invariant:** no secret is valid after its time, and no log contains one.
+/// **Invariant:** no secret is accepted after expiry, and no secret is logged.
 @NullMarked
 package io.panal.node.invitation;
 

@@ -8,9 +8,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// Stores the registry's blobs in containerd's store, where those of this host's images already exist.
+/// Stores the registry's blobs in containerd's content store, which already has the blobs of this host's images.
 ///
-/// @param others stores blobs whose digests containerd does not support, such as SHA-512
+/// @param others the store for blobs whose digests containerd does not support, such as SHA-512
 record ContainerdContent(KeptBlobs blobs, ContentFiles others) implements RegistryContent {
     private static boolean isStoredInContainerd(Digest digest) {
         return digest.algorithm().equals("sha256");

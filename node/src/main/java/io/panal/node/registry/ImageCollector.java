@@ -36,10 +36,10 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Removes images that nothing needs when they exceed their [ImageBudget]: those that this node has pulled for
-/// tasks, and those in the swarm's registry that have lost their tags.
+/// Garbage-collects unused images when the [ImageBudget] is exceeded: images that this node has pulled for tasks,
+/// and untagged images in the swarm's registry.
 ///
-/// It removes nothing unless the leader has said that no service needs it.
+/// An image is removed only after the leader has confirmed that no service needs the image.
 public final class ImageCollector implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ImageCollector.class.getName());
     private static final Duration INTERVAL_MAX = Duration.ofMinutes(1);
@@ -51,9 +51,14 @@ public final class ImageCollector implements AutoCloseable {
     private final Supplier<ImageBudget> budget;
     private final Thread worker = LastingThreads.virtual("image-collector").unstarted(this::run);
 
+    /// The components in which the collector finds images and checks for use.
+    ///
     /// @param disk a directory on the images' file system
     public record Sources(Containers containers, SharedImages sharing, SwarmRegistry registry, Path disk) {}
 
+    /// Creates a collector, which is idle until [#start].
+    ///
+    /// @param budget the source of the current limits
     public ImageCollector(Sources sources, EventFeed events, Supplier<ImageBudget> budget) {
         this.sources = sources;
         this.containers = sources.containers();
@@ -62,7 +67,7 @@ public final class ImageCollector implements AutoCloseable {
         this.budget = budget;
     }
 
-    /// Collects from time to time, until this is closed.
+    /// Starts a thread that collects unused images periodically, until [#close].
     public void start() {
         worker.start();
     }
@@ -84,7 +89,8 @@ public final class ImageCollector implements AutoCloseable {
         }
     }
 
-    /// Collects once.
+    /// Runs one collection of this node's pulled images, and of the swarm's registry if this node stores the
+    /// registry.
     public void collect() throws IOException, InterruptedException {
         collectCached();
         Optional<RegistryServer> server = sources.registry().server();
@@ -126,14 +132,16 @@ public final class ImageCollector implements AutoCloseable {
         }
     }
 
-    /// Whether a container is only kept for the logs of a task that ended a while ago.
+    /// Returns whether a container is kept only for the logs of a task that ended longer ago than the budget's
+    /// minimum age.
     private boolean isOldTaskContainer(Container container) {
         return container.isOfTask()
                 && container.state() instanceof ContainerState.Exited exited
                 && exited.finishedAt().plus(budget.get().minimumAge()).isBefore(Instant.now());
     }
 
-    /// The containers of ended tasks would keep the image's layers on the disk.
+    /// Removes the containers of ended tasks that use an evicted image, because these containers would keep the
+    /// image's layers on disk.
     private void removeOldTaskContainers(StoredImage image, List<Container> history) throws IOException {
         for (Container container : history) {
             if (container.image().equals(image.digest())
@@ -152,9 +160,10 @@ public final class ImageCollector implements AutoCloseable {
                 .forEach(removal -> reportRemoval(removal.digest(), "the swarm's registry", removal));
     }
 
-    /// Asks the leader only if something would be removed.
+    /// Returns the images to remove to meet the budget, except for images that a service needs. Queries the leader
+    /// only if there is a candidate.
     ///
-    /// @param names returns an image's names by its digest
+    /// @param names the lookup of an image's names by digest
     private List<ImageBudget.Removal> selectRemovals(List<ImageBudget.Image> images, Function<String, List<String>> names)
             throws IOException, InterruptedException {
         FileStore space = Files.getFileStore(sources.disk());
@@ -173,7 +182,7 @@ public final class ImageCollector implements AutoCloseable {
         List<ImageBudget.Image> known = images.stream()
                 .map(image -> keys.apply(image).anyMatch(needed::contains) ? image.asNeeded() : image)
                 .toList();
-        // What is needed counts as used, so that the leader is not asked about it every time.
+        // A needed image counts as used, so that the leader is not queried about the image in every run.
         needed.forEach(store.cached()::recordUse);
         return budget.get().removals(known, disk, Instant.now());
     }

@@ -13,10 +13,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 
-/// A port of this host that forwards its clients to the registry's node.
+/// Listens on a port of this host, and forwards each connection to the node that stores the swarm's registry.
 final class RegistryPort implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(RegistryPort.class.getName());
-    /// A relayed connection, and TLS to the registry's node.
+    /// The memory charged for each client: a relayed connection, and TLS to the registry's node.
     private static final int CLIENT_BYTES = 2 * Acceptor.RELAY_BYTES;
 
     private static final int HEADER_BYTES_MAX = 64 << 10;
@@ -24,9 +24,11 @@ final class RegistryPort implements AutoCloseable {
 
     private final Acceptor acceptor;
 
-    /// Opens connections to the registry.
+    /// Opens connections to the swarm's registry, on this node or on another node.
     interface Connector {
-        /// @throws IOException if the registry cannot be reached, with a message for the user
+        /// Opens a new connection to the registry.
+        ///
+        /// @throws IOException with a message for the user, if the registry is unreachable
         Socket open() throws IOException, InterruptedException;
     }
 
@@ -34,6 +36,8 @@ final class RegistryPort implements AutoCloseable {
         this.acceptor = acceptor;
     }
 
+    /// Binds the address and starts forwarding connections.
+    ///
     /// @throws IOException if the port is in use
     static RegistryPort open(InetSocketAddress address, Connector connector) throws IOException {
         return new RegistryPort(Acceptor.start(
@@ -58,7 +62,7 @@ final class RegistryPort implements AutoCloseable {
         Acceptor.relay(client, server, share);
     }
 
-    /// Answers the first request with an error in the registry's format.
+    /// Responds to a client's first request with status 503 and an error in the registry's JSON format.
     private static void respondUnavailable(Socket client, String reason) throws IOException {
         LOG.log(WARNING, () -> "cannot reach the registry reason=" + reason);
         client.setSoTimeout(TIMEOUT_MILLIS);
@@ -75,7 +79,7 @@ final class RegistryPort implements AutoCloseable {
         client.getOutputStream().write(head.getBytes(StandardCharsets.US_ASCII));
         client.getOutputStream().write(body);
         client.shutdownOutput();
-        // If the socket were closed with unread bytes, the client would not receive the answer.
+        // If the socket were closed with unread bytes, the client would not receive the response.
         client.getInputStream().skipNBytes(HEADER_BYTES_MAX);
     }
 

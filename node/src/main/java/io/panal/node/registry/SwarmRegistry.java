@@ -34,23 +34,24 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
-/// This host's part of the swarm's own registry: its port, and the images if this is the registry's node.
+/// Runs this host's part of the swarm's built-in registry: the loopback port, and also the image storage if this
+/// node hosts the registry.
 public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, AutoCloseable {
     private static final System.Logger LOG = System.getLogger(SwarmRegistry.class.getName());
     private static final String CONTAINERD_LEASE = "panal-registry";
-    /// Time until the next attempt to open a port that was in use.
+    /// The delay before retrying to open a port that was in use.
     private static final Duration RETRY_PAUSE = Duration.ofSeconds(5);
 
     private final SharedImages sharing;
     private final Containers containers;
     private final Path directory;
-    /// An empty file that tells the next daemon [DesiredState#exists].
+    /// An empty file that preserves [DesiredState#exists] across a restart of the daemon.
     private final Path marker;
 
     private final int port;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
-    /// Held while the stored images are opened or deleted, which may take long.
+    /// The lock for opening and deleting the stored images, which may take long.
     private final ReentrantLock storageLock = new ReentrantLock();
 
     private final Thread worker;
@@ -59,32 +60,44 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
     private volatile Optional<RegistryServer> server = Optional.empty();
     private volatile Optional<RegistryPort> clientPort = Optional.empty();
 
-    /// @param isHere whether this node keeps the registry's images
-    /// @param exists whether the swarm had a registry when a leader last said so, also to an earlier daemon
+    /// The desired state of the registry on this node.
+    ///
+    /// @param keeper the node that stores the images; empty if unknown, or without a registry
+    /// @param isHere whether this node stores the registry's images
+    /// @param exists whether the swarm had a registry according to the last message from a leader, even before a
+    ///     restart of the daemon
     private record DesiredState(Optional<Id<Node>> keeper, boolean isHere, boolean exists) {
+        /// Returns the state with port and server closed, which still records whether a registry exists.
         DesiredState withoutKeeper() {
             return new DesiredState(Optional.empty(), false, exists);
         }
     }
 
-    /// The result of applying a target.
+    /// The result of applying a desired state.
     ///
-    /// @param problem why clients on this host cannot reach the registry; empty if they can
+    /// @param problem the reason why clients on this host cannot reach the registry; empty if the registry is
+    ///     reachable
     private record Result(DesiredState target, String problem) {}
 
-    /// The registry as this node sees it.
+    /// The status of the swarm's registry on this node.
     ///
-    /// @param keeper the node that keeps the images; empty if the swarm has no registry
-    /// @param problem why clients on this host cannot reach it; empty if they can
-    /// @param isKnown false while the swarm had a registry, and no leader has said since where it is
+    /// @param keeper the node that stores the images; empty if the swarm has no registry
+    /// @param problem the reason why clients on this host cannot reach the registry; empty if the registry is
+    ///     reachable
+    /// @param isKnown whether the status is certain; false if the swarm had a registry, and no leader has sent the
+    ///     location since
     public record Status(Optional<Id<Node>> keeper, String problem, boolean isKnown) {}
 
-    /// @param directory the directory for names of images and for uploads
+    /// Starts this node's part of the registry, on the default port.
+    ///
+    /// @param directory the directory for image names and uploads
     public SwarmRegistry(SharedImages sharing, Containers containers, Path directory) {
         this(sharing, containers, directory, ClusterSpec.REGISTRY_PORT);
     }
 
-    /// @param port the port for this host's clients; 0 chooses a free one
+    /// Starts the thread that opens and closes the registry as the leader directs.
+    ///
+    /// @param port the port for this host's clients; 0 selects a free port
     public SwarmRegistry(SharedImages sharing, Containers containers, Path directory, int port) {
         this.sharing = sharing;
         this.containers = containers;
@@ -125,8 +138,10 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
                 () -> isRegistryHost(host) ? Optional.of(sharing.permitPush(push)) : Optional.empty(), "context canceled");
     }
 
-    /// Any user can take the port while the daemon is down, and must not thereby choose what this node runs,
-    /// not even before the leader has spoken.
+    /// Rejects access to the registry's address while this daemon does not hold the port.
+    ///
+    /// Any local user can bind the port while the daemon is down, and must not thereby choose the images that this
+    /// node runs, not even before the leader's first message.
     @Override
     public void check(String host) throws IOException {
         if (isRegistryHost(host) && clientPort.isEmpty()) {
@@ -157,6 +172,7 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
         }
     }
 
+    /// Waits until the desired state changes or a retry is due, and returns the desired state.
     private DesiredState awaitTarget() throws InterruptedException {
         try (var _ = HeldLock.lockInterruptibly(lock)) {
             Deadline again = Deadline.after(RETRY_PAUSE);
@@ -171,7 +187,9 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
         }
     }
 
-    /// @return the problem as a sentence for the user; empty if there is none
+    /// Opens or closes the registry server and the client port to match a desired state.
+    ///
+    /// @return the failure as a message for the user; empty on success
     private String apply(DesiredState next) {
         try {
             if (next.exists() && !Files.exists(marker)) {
@@ -237,7 +255,7 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
                 : sharing.connectToRegistry();
     }
 
-    /// The port for this host's clients; 0 while it is closed.
+    /// Returns the port on which this host's clients reach the registry; 0 while the port is closed.
     public int port() {
         return clientPort.map(RegistryPort::port).orElse(0);
     }
@@ -252,9 +270,9 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
                 keeper, now.problem(), keeper.isPresent() || !now.target().exists());
     }
 
-    /// Waits until the state matches.
+    /// Waits until the registry's status satisfies a predicate.
     ///
-    /// @return the matching state, or the present one after the time limit
+    /// @return the matching status, or the current status on timeout
     public Status await(Predicate<Status> matches, Duration timeout) throws InterruptedException {
         Deadline deadline = Deadline.after(timeout);
         try (var _ = HeldLock.lockInterruptibly(lock)) {
@@ -265,9 +283,9 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
         }
     }
 
-    /// Deletes the registry's images on this node; the host's own images stay.
+    /// Deletes the registry's images on this node. The host's own images stay.
     ///
-    /// @return false while the registry is open
+    /// @return false, without deleting, while this node serves the registry
     public boolean clear() throws IOException {
         try (var _ = HeldLock.lock(storageLock)) {
             if (target.isHere() || server.isPresent()) {

@@ -9,16 +9,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// The leader's permits for other nodes to fetch pieces from this one; each can be used once.
+/// Holds the leader's single-use permits that allow other nodes to fetch image pieces from this node.
 final class FetchPermits {
     private static final Duration VALIDITY = Duration.ofMinutes(1);
-    /// If a node requests more permits than it uses, it loses the oldest.
+    /// Limits the unused permits of one node. Beyond the limit, the oldest permit is dropped.
     private static final int PERMITS_PER_NODE_MAX = 200;
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition permitAdded = lock.newCondition();
     private final List<Permit> permits = new ArrayList<>();
 
+    /// Allows one node to fetch one image piece once, before a deadline.
     private record Permit(String node, String piece, Deadline end) {}
 
     void grant(String node, String piece) {
@@ -34,9 +35,8 @@ final class FetchPermits {
         }
     }
 
-    /// Waits a little for a missing permit, because the node may be faster than the leader's message.
-    ///
-    /// @return whether there was a permit; it is used up now
+    /// Uses up a node's permit for a piece, and returns false if there is no permit. Waits for a missing permit
+    /// until the timeout, because the node may be faster than the leader's message.
     boolean consume(String node, String piece, Duration timeout) throws InterruptedException {
         Deadline deadline = Deadline.after(timeout);
         try (var _ = HeldLock.lockInterruptibly(lock)) {

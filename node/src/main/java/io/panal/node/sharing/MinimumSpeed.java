@@ -3,18 +3,20 @@ package io.panal.node.sharing;
 import java.io.IOException;
 import java.time.Duration;
 
-/// Aborts a transfer from a node that is too slow to ever complete.
+/// Aborts a download from a node that is too slow to ever complete.
 ///
-/// Counts only the time spent waiting for bytes, not the time for writing them here.
+/// Only the time spent waiting for bytes counts, and not the time for writing to the local disk.
 final class MinimumSpeed {
     static final Duration WINDOW = Duration.ofSeconds(10);
-    /// Bytes per span on a line with 100 kbit/s.
+    /// The bytes that must arrive in each window, which corresponds to 100 kbit/s.
     static final int BYTES_PER_WINDOW_MIN = 128 << 10;
 
     private long waitedNanos;
     private long arrivedBytes;
 
-    /// @param bytes received in this time
+    /// Records the duration and size of one read.
+    ///
+    /// @throws IOException if too few bytes have arrived in the window
     void recordRead(long nanos, int bytes) throws IOException {
         waitedNanos += nanos;
         arrivedBytes += Math.max(0, bytes);

@@ -14,7 +14,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
 
-/// Reads a piece from another node; does not check its digest.
+/// An input stream that downloads one piece (blob) of an image from another node. The digest is not verified here.
 final class PieceDownload extends BlockInput {
     private static final int CONNECT_TIMEOUT_MILLIS = (int) Duration.ofSeconds(3).toMillis();
     private static final int READ_TIMEOUT_MILLIS = (int) Duration.ofSeconds(10).toMillis();
@@ -30,7 +30,9 @@ final class PieceDownload extends BlockInput {
         this.remainingBytes = left;
     }
 
-    /// @throws IOException if no node, or the wrong one, answers, or if it refuses
+    /// Requests a piece from a node over mutual TLS.
+    ///
+    /// @throws IOException if the node is unreachable, has the wrong identity, or rejects the request
     static PieceDownload open(Identity identity, LeaderImageMessage.Lender source, SharingProtocol.Request request)
             throws IOException {
         Socket socket = sendRequest(identity, source, request);
@@ -43,11 +45,11 @@ final class PieceDownload extends BlockInput {
         }
     }
 
-    /// Opens a connection to the swarm's own registry on its node, or to the sender of a volume.
+    /// Opens a connection to the node that stores the swarm's registry, or to the source node of a volume.
     ///
-    /// @param purpose `ImageDistribution.REGISTRY`, `ImageDistribution.PUSH`, or [SharingProtocol#VOLUME_PREFIX]
-    ///     and a request
-    /// @throws IOException if no node, or the wrong one, answers, or if it refuses
+    /// @param purpose the value `ImageDistribution.REGISTRY` or `ImageDistribution.PUSH`, or
+    ///     [SharingProtocol#VOLUME_PREFIX] followed by a request
+    /// @throws IOException if the node is unreachable, has the wrong identity, or rejects the request
     static Socket connect(Identity identity, LeaderImageMessage.Lender keeper, String purpose) throws IOException {
         Socket socket = sendRequest(identity, keeper, new SharingProtocol.Request(purpose, 0));
         try {
@@ -83,7 +85,7 @@ final class PieceDownload extends BlockInput {
         }
     }
 
-    /// Fills the array if it can, because a file takes larger writes for less work.
+    /// Reads until the array is full or the piece ends, because larger writes to a file are cheaper.
     @Override
     public int read(byte[] into, int start, int length) throws IOException {
         if (remainingBytes <= 0) {

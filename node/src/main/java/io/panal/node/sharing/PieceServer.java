@@ -28,17 +28,19 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
-/// Serves pieces of this node's images to other nodes, and volumes that move to them.
+/// Serves other nodes over mutual TLS: pieces (blobs) of this node's images, the swarm's registry, and volumes
+/// that move to another node.
 final class PieceServer implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(PieceServer.class.getName());
-    /// The most that a connection holds in a transfer, or in a handshake.
+    /// The most memory that a connection holds during a transfer or a TLS handshake.
     private static final int CONNECTION_BYTES = 192 << 10;
 
     private static final int CHUNK_BYTES = 64 << 10;
     private static final Duration PERMIT_TIMEOUT = Duration.ofSeconds(3);
-    /// Time limit without progress in a transfer.
+    /// The time without progress after which a transfer is aborted.
     private static final Duration STALL_LIMIT = Duration.ofSeconds(15);
-    /// In place of a byte count: the registry and the sender of a volume have their own limits for silent clients.
+    /// The value of the progress counter that disables the stall check. The registry and a volume's sender have
+    /// separate timeouts for idle clients.
     private static final long NO_STALL_CHECK = -1;
 
     private final ImageStore store;
@@ -47,7 +49,8 @@ final class PieceServer implements AutoCloseable {
     private final Identity identity;
     private final FetchPermits permits = new FetchPermits();
     private final NodeLog nodeLog = new NodeLog(LOG);
-    /// By node and not by address, because containers have their node's address.
+    /// Limits the authenticated connections by node ID. The address is no usable key, because containers share the
+    /// node's address.
     private final Budget nodeBudget = Budget.ofMemory("nodes that fetch data", 2, CONNECTION_BYTES);
     private final Acceptor acceptor;
 
@@ -65,8 +68,10 @@ final class PieceServer implements AutoCloseable {
         this.acceptor = Acceptor.start(socket, handshakeBudget, (client, share) -> serveWithStallCheck(client.socket(), share));
     }
 
-    /// @param registry the swarm's registry while this host keeps it
-    /// @param port 0 chooses a free one
+    /// Binds a port on all addresses, and starts serving.
+    ///
+    /// @param registry the swarm's registry, while this host stores the registry
+    /// @param port the port; 0 selects a free port
     /// @throws IOException if the port is in use
     static PieceServer open(
             ImageStore store,
@@ -86,7 +91,8 @@ final class PieceServer implements AutoCloseable {
         permits.grant(node, piece);
     }
 
-    /// Closes a connection whose client reads nothing for a while, because a blocking write has no time limit.
+    /// Serves a connection on another thread, and closes the connection if the client stops reading, because a
+    /// blocking write has no timeout.
     private void serveWithStallCheck(Socket client, Budget.Share handshakeShare) throws IOException, InterruptedException {
         AtomicLong sentBytes = new AtomicLong();
         Thread serving = Thread.ofVirtual().name("image-lender").start(() -> serve(client, handshakeShare, sentBytes));
@@ -150,7 +156,7 @@ final class PieceServer implements AutoCloseable {
 
     private void sendVolume(Socket client, DataOutputStream out, Id<Node> peer, String request)
             throws IOException, InterruptedException {
-        // Without an answer, the other node tries again: this daemon is starting or ending.
+        // Without a response, the other node retries: this daemon is starting or stopping.
         SharedImages.VolumeProvider keeper =
                 volumes.get().orElseThrow(() -> new IOException("this node keeps no volumes now"));
         SharedImages.VolumeResponse response;

@@ -35,14 +35,15 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongFunction;
 
-/// Shares images with the swarm's other nodes: asks the leader where to fetch pieces, and serves nodes that the
-/// leader permits.
+/// Shares images with the swarm's other nodes: queries the leader for the source of each piece (blob), and serves
+/// pieces to the nodes that the leader permits.
 public final class SharedImages implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(SharedImages.class.getName());
-    /// Usually there is another leader before that.
+    /// The longest time that a request waits for a session with a leader. An election usually takes less.
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(10);
 
-    /// Even names of the greatest length stay below the leader's limit for a message.
+    /// Limits the image keys in one request, so that even the longest names stay below the leader's message size
+    /// limit.
     private static final int KEYS_PER_REQUEST = 400;
 
     private final Optional<ImageStore> store;
@@ -50,7 +51,7 @@ public final class SharedImages implements AutoCloseable {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     private volatile Optional<Membership> membership = Optional.empty();
-    /// Number of the open session; 0 if there is none.
+    /// The sequence number of the open session with the leader; 0 without a session.
     private long session;
     private long sessionCount;
     private long lastRequestId;
@@ -59,40 +60,44 @@ public final class SharedImages implements AutoCloseable {
     private volatile Optional<Registry> registry = Optional.empty();
     private volatile Optional<VolumeProvider> volumes = Optional.empty();
 
-    /// Sends messages to the swarm's leader.
+    /// Sends image sharing messages to the swarm's leader.
     public interface Leader {
-        /// Drops the message if no session is open.
+        /// Sends a message to the leader, or drops the message if no session is open.
         void send(NodeImageMessage message);
     }
 
-    /// This host's part of the swarm's own registry.
+    /// This host's part of the swarm's built-in registry, which follows the leader's announcements of the
+    /// registry's location.
     public interface Registry {
-        /// Must not block.
+        /// Handles the announcement of the node that stores the registry's images. Must not block.
         ///
-        /// @param keeper node that keeps the images; empty if there is no registry or this node has left the
-        ///   swarm
-        /// @param isHere whether that is this node
+        /// @param keeper the storing node; empty if there is no registry, or if this node has left the swarm
+        /// @param isHere whether this node stores the images
         void onKeeperChanged(Optional<Id<Node>> keeper, boolean isHere);
 
-        /// The node is out of its swarm for now, as while its daemon starts or ends. Must not block.
+        /// Closes the registry while this node is temporarily out of the swarm, as when the daemon starts or
+        /// stops. Must not block.
         void suspend();
 
-        /// The registry's server on this host; empty if another node keeps it.
+        /// Returns the registry's server on this host; empty if this node does not store the registry.
         Optional<RegistryServer> server();
     }
 
-    /// Decides whether another node gets a volume of this one.
+    /// Authorizes and serves other nodes' requests to download a volume from this node.
     public interface VolumeProvider {
-        /// @throws IOException if it does not, with the reason for the user
+        /// Authorizes a peer's request for a volume, and returns the action that sends the data.
+        ///
+        /// @throws IOException with the reason for the user, if the request is rejected
         VolumeResponse respond(Id<Node> peer, String request) throws IOException, InterruptedException;
     }
 
-    /// Sends a volume.
+    /// The transfer of a volume to a node whose request has been accepted.
     public interface VolumeResponse {
+        /// Streams the volume's data over the requesting node's connection.
         void send(Socket to) throws IOException, InterruptedException;
     }
 
-    /// The other node has answered, and refused the request.
+    /// Signals that the other node was reached, and rejected the request.
     public static final class RefusedException extends IOException {
         private static final long serialVersionUID = 1;
 
@@ -101,24 +106,27 @@ public final class SharedImages implements AutoCloseable {
         }
     }
 
-    /// Volumes use the port and the certificates that images use.
+    /// Sets the handler of volume transfers, which use the same port and certificates as images.
     ///
-    /// @param provider empty refuses all requests
+    /// @param provider the handler; empty to reject all requests
     public void setVolumes(Optional<VolumeProvider> provider) {
         volumes = provider;
     }
 
     /// Opens the connection on which another node sends a volume.
     ///
-    /// @throws RefusedException with that node's reason
+    /// @throws RefusedException with that node's reason, if the request is rejected
     public Socket connectToVolume(VolumeOrder.FromNode source, String request) throws IOException {
         var lender = new LeaderImageMessage.Lender(source.node(), source.address(), source.port());
         return PieceDownload.connect(identity(), lender, SharingProtocol.VOLUME_PREFIX + request);
     }
 
+    /// The TLS identity, the link to the leader and the piece server that this node has while in a swarm.
     private record Membership(Identity identity, Leader leader, Optional<PieceServer> server) {}
 
-    /// @param port the port for other nodes; 0 chooses a free one
+    /// Creates the sharing of a store's images, which is inactive until the node enters a swarm.
+    ///
+    /// @param port the TCP port for other nodes; 0 selects a free port
     public SharedImages(ImageStore store, int port) {
         this(Optional.of(store), port);
     }
@@ -128,12 +136,13 @@ public final class SharedImages implements AutoCloseable {
         this.port = port;
     }
 
-    /// The TCP port that this node opens for other nodes in a swarm; 0 if it takes any free one.
+    /// Returns the configured TCP port on which this node serves other nodes; 0 means any free port.
     public int port() {
         return port;
     }
 
-    /// Why other nodes cannot fetch from this one; empty if they can, or if it is in no swarm.
+    /// Returns the reason why other nodes cannot fetch images and volumes from this node; empty if the port is
+    /// open, or outside a swarm.
     public Optional<String> problem() {
         return membership
                 .filter(now -> store.isPresent() && now.server().isEmpty())
@@ -147,17 +156,18 @@ public final class SharedImages implements AutoCloseable {
                                                 .orElse("no program")));
     }
 
-    /// For a host without images; it serves nothing.
+    /// Returns an instance that serves nothing, for a host without an image store.
     public static SharedImages none() {
         return new SharedImages(Optional.empty(), 0);
     }
 
-    /// Registers what receives news about the swarm's registry; call it before this node enters a swarm.
+    /// Registers the receiver of announcements about the swarm's registry. Call this method before the node enters
+    /// a swarm.
     public void setRegistry(Registry listener) {
         registry = Optional.of(listener);
     }
 
-    /// Call this when the node has entered a swarm.
+    /// Starts serving other nodes, after this node has entered a swarm.
     public void onSwarmEntered(Identity identity, Leader leader) {
         close();
         Membership next = new Membership(identity, leader, store.flatMap(images -> startServer(images, identity)));
@@ -177,7 +187,8 @@ public final class SharedImages implements AutoCloseable {
         }
     }
 
-    /// Call this when a session with the leader has opened.
+    /// Announces this node's transfer port to the leader, and resumes waiting requests, after a session has
+    /// opened.
     public void onSessionOpened() {
         updateAndSignal(() -> {
             session = ++sessionCount;
@@ -186,12 +197,13 @@ public final class SharedImages implements AutoCloseable {
         });
     }
 
-    /// Call this when the session has ended.
+    /// Records that the session with the leader has ended, so that pending requests are retried in the next
+    /// session.
     public void onSessionClosed() {
         updateAndSignal(() -> session = 0);
     }
 
-    /// Call this when the node has left the swarm, or the daemon ends.
+    /// Stops serving other nodes and suspends the registry, when the node has left the swarm or the daemon exits.
     @Override
     public void close() {
         updateAndSignal(() -> {
@@ -202,7 +214,7 @@ public final class SharedImages implements AutoCloseable {
         registry.ifPresent(Registry::suspend);
     }
 
-    /// Call this when the node has left the swarm for good.
+    /// Records that the swarm's registry no longer exists here, after the node has left the swarm permanently.
     public void onSwarmLeft() {
         registry.ifPresent(part -> part.onKeeperChanged(Optional.empty(), false));
     }
@@ -222,7 +234,7 @@ public final class SharedImages implements AutoCloseable {
         }
     }
 
-    /// Handles a message of the leader; never blocks.
+    /// Handles an image sharing message from the leader. Never blocks.
     public void onLeaderMessage(LeaderImageMessage message) {
         switch (message) {
             case LeaderImageMessage.Asks(String image) -> {
@@ -263,25 +275,26 @@ public final class SharedImages implements AutoCloseable {
         updateAndSignal(() -> membership.ifPresent(now -> now.leader().send(message)));
     }
 
-    /// Returns a source that fetches an image piece by piece; close it after the pull.
+    /// Returns a source that fetches an image piece by piece from other nodes. Close the source after the pull.
     ///
-    /// @param registry source of pieces that no node has
+    /// @param registry the fallback for pieces that no node has
     public SharedOrigin origin(Digest image, Origin registry) {
         return new SharedOrigin(this, image, registry);
     }
 
-    /// Asks the leader where to fetch a piece, and waits for a free place.
+    /// Queries the leader for the source of a piece, and waits until a transfer slot is free.
     ///
-    /// @return empty if no leader answers: fetch the piece from the registry without reporting it
+    /// @param excludedNodes the nodes to exclude
+    /// @return empty if no leader responds; the caller then fetches from the registry without reporting
     Optional<LeaderImageMessage.Source> findSource(String image, String piece, List<Id<Node>> excludedNodes)
             throws InterruptedException {
         return queryLeader(LeaderImageMessage.Source.class, request -> new NodeImageMessage.Seeks(request, image, piece, excludedNodes));
     }
 
-    /// Asks the leader which of these images its services need.
+    /// Queries the leader for the images among `keys` that a service needs.
     ///
-    /// @param keys the images' keys, as of `NeededImages.key`
-    /// @return all keys if no leader answers, or if this node is in no swarm
+    /// @param keys the images' keys, from `NeededImages.key`
+    /// @return all keys if no leader responds, or if this node is in no swarm
     public Set<String> findNeeded(List<String> keys) throws InterruptedException {
         Set<String> needed = new HashSet<>();
         for (int from = 0; from < keys.size(); from += KEYS_PER_REQUEST) {
@@ -296,17 +309,17 @@ public final class SharedImages implements AutoCloseable {
         return needed;
     }
 
-    /// Opens a connection to the swarm's own registry on its node.
+    /// Opens a connection to the node that stores the swarm's built-in registry.
     ///
-    /// @throws IOException if there is none, with a message for the user
+    /// @throws IOException with a message for the user, if no registry is reachable
     public Socket connectToRegistry() throws IOException, InterruptedException {
         return PieceDownload.connect(identity(), findRegistryNode(false), ImageDistribution.REGISTRY);
     }
 
-    /// Announces a push of this daemon to the swarm's own registry.
+    /// Obtains permission for this daemon to push an image to the swarm's built-in registry.
     ///
-    /// @return the bearer token for it
-    /// @throws IOException also on a worker, with a message for the user
+    /// @return the bearer token for the push
+    /// @throws IOException with a message for the user, on a worker or if the registry is unreachable
     public String permitPush(OwnRegistry.Push push) throws IOException, InterruptedException {
         Identity identity = identity();
         if (identity.name().role() != NodeRole.MANAGER) {
@@ -330,6 +343,8 @@ public final class SharedImages implements AutoCloseable {
                                 "the node that keeps the registry is unreachable or no manager: `panal registry` on a manager then opens an empty one"));
     }
 
+    /// Sends a request to the leader, and retries in each new session. Returns empty outside a swarm, or if no
+    /// session opens in time.
     private <T extends LeaderImageMessage.Reply> Optional<T> queryLeader(Class<T> kind, LongFunction<NodeImageMessage> requestFactory)
             throws InterruptedException {
         try (var _ = HeldLock.lockInterruptibly(lock)) {
@@ -350,7 +365,7 @@ public final class SharedImages implements AutoCloseable {
         }
     }
 
-    /// @return empty if the session ended first
+    /// Sends a request to the leader and waits for the reply; empty if the session ends first.
     private Optional<LeaderImageMessage.Reply> sendAndAwaitReply(long request, NodeImageMessage message, Membership now)
             throws InterruptedException {
         long current = session;
@@ -370,7 +385,9 @@ public final class SharedImages implements AutoCloseable {
         }
     }
 
-    /// @throws IOException also if this node has left the swarm
+    /// Starts downloading a piece of an image from another node.
+    ///
+    /// @throws IOException if the request fails, or if this node has left the swarm
     PieceDownload openPiece(LeaderImageMessage.Lender source, SharingProtocol.Request request) throws IOException {
         return PieceDownload.open(identity(), source, request);
     }

@@ -27,9 +27,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Fetches one image for a task: each piece comes from the node that the leader names, or from the registry.
+/// Fetches one image for a task. Each piece (blob) comes from the node that the leader selects, or from the
+/// registry.
 ///
-/// A node that fails or delivers wrong data is not asked for that piece again.
+/// A node that fails or delivers wrong data is excluded as a source of that piece.
 public final class SharedOrigin implements Origin, AutoCloseable {
     private static final System.Logger LOG = System.getLogger(SharedOrigin.class.getName());
     private static final int ATTEMPTS = 10;
@@ -38,7 +39,7 @@ public final class SharedOrigin implements Origin, AutoCloseable {
     private final SharedImages sharing;
     private final String image;
     private final Origin registry;
-    /// Sources of the pieces that are being fetched, by digest.
+    /// The assigned sources of the pieces that are being fetched, by digest.
     private final Map<String, LeaderImageMessage.Source> sources = new ConcurrentHashMap<>();
 
     private final Map<String, Set<Id<Node>>> failedNodes = new ConcurrentHashMap<>();
@@ -49,7 +50,7 @@ public final class SharedOrigin implements Origin, AutoCloseable {
         this.registry = registry;
     }
 
-    /// Only images with a digest are shared.
+    /// Returns empty always, because nodes share images only by digest, and never resolve tags.
     @Override
     public Optional<Descriptor> resolve(String selector) {
         return Optional.empty();
@@ -100,6 +101,7 @@ public final class SharedOrigin implements Origin, AutoCloseable {
         return new ProgressReportingStream(content, piece);
     }
 
+    /// Queries the leader for a node that serves a piece; empty if the registry must be used.
     private Optional<LeaderImageMessage.Lender> findPeer(String piece) throws InterruptedIOException {
         try {
             List<Id<Node>> without = List.copyOf(failedNodes.getOrDefault(piece, Set.of()));
@@ -111,7 +113,7 @@ public final class SharedOrigin implements Origin, AutoCloseable {
         }
     }
 
-    /// Reports from time to time that the transfer continues.
+    /// Wraps a download, and periodically reports to the leader that the transfer is still running.
     private final class ProgressReportingStream extends FilterInputStream {
         private final String piece;
         private Deadline next = Deadline.after(REPORT_PERIOD);
@@ -146,8 +148,10 @@ public final class SharedOrigin implements Origin, AutoCloseable {
         return source;
     }
 
-    /// After a failure, tries another node at once; if the registry fails too, the failed nodes get one more
-    /// chance.
+    /// Returns the backoff before retrying a failed piece; empty to give up.
+    ///
+    /// After a node fails, another node is tried immediately. If the registry fails too, the failed nodes are
+    /// retried.
     @Override
     public Optional<Duration> retryDelay(Descriptor blob, int failures, IOException reason) {
         String piece = blob.digest().toString();
@@ -168,7 +172,7 @@ public final class SharedOrigin implements Origin, AutoCloseable {
         return pause.isEmpty() && failedNodes.remove(piece) != null ? Optional.of(Duration.ofSeconds(1)) : pause;
     }
 
-    /// Tells the leader which pieces were not fetched completely.
+    /// Reports the end of all unfinished transfers to the leader.
     @Override
     public void close() {
         for (String piece : List.copyOf(sources.keySet())) {

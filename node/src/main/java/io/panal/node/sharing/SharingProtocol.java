@@ -13,11 +13,13 @@ import java.io.IOException;
 import java.net.Socket;
 import java.util.List;
 
-/// The protocol for fetching a piece: TLS 1.3 with both nodes' certificates, and one piece for each connection. The
-/// client sends a digest and an offset; the server answers with the number of bytes and the bytes, or with the reason
-/// for a refusal.
+/// Implements the wire protocol for fetching an image piece from another node: mutual TLS 1.3, with one piece for
+/// each connection.
+///
+/// The client sends a digest and an offset. The server responds with the length and the bytes, or with the reason
+/// for a rejection.
 final class SharingProtocol {
-    /// Instead of a digest, this begins the request for a volume.
+    /// The prefix that marks a request for a volume, in place of a digest.
     static final String VOLUME_PREFIX = "volume ";
 
     private static final int STATUS_OK = 0;
@@ -26,7 +28,7 @@ final class SharingProtocol {
 
     private SharingProtocol() {}
 
-    /// Makes the handshake with any node of this swarm.
+    /// Performs the mutual TLS handshake, and accepts any node of this swarm as the peer.
     static MutualTls.Connection handshake(Socket plain, MutualTls.Side side, Identity identity) throws IOException {
         Credentials credentials = identity.credentials();
         return new MutualTls(
@@ -38,6 +40,9 @@ final class SharingProtocol {
         return NodeName.of(connection.peer()).orElseThrow(() -> new IOException("the peer names no node"));
     }
 
+    /// A node's request to download a piece of an image.
+    ///
+    /// @param piece the piece's digest, or the name of another purpose such as a volume
     /// @param offset the offset of the first byte to send
     record Request(String piece, long offset) {
         static Request read(DataInputStream in) throws IOException {
@@ -51,7 +56,8 @@ final class SharingProtocol {
         }
     }
 
-    /// Sends a push to the registry's node, which has accepted the question for it.
+    /// Describes an intended push to the registry's node, which has already accepted the connection for that
+    /// purpose.
     ///
     /// @return the bearer token for the push
     static String requestPushToken(Socket keeper, OwnRegistry.Push push) throws IOException {
@@ -79,7 +85,9 @@ final class SharingProtocol {
         out.flush();
     }
 
-    /// @return number of bytes that follow
+    /// Reads a response's header, and returns the number of bytes that follow.
+    ///
+    /// @throws IOException if the other node rejects the request or closes the connection
     static long readLength(DataInputStream in) throws IOException {
         int response = in.read();
         if (response < 0) {

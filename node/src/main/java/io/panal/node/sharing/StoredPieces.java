@@ -9,19 +9,21 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Lists the pieces of an image in the store.
+/// Lists the pieces of an image that this node has stored: manifests, configurations and layers.
 final class StoredPieces {
     private StoredPieces() {}
 
-    /// @param image digest of its manifest or index
-    /// @return digests of all stored pieces that the image refers to; empty if the manifest itself is missing
+    /// Returns the digests of all stored pieces that an image refers to; empty if the manifest itself is missing.
+    ///
+    /// @param image the digest of the image's manifest or index
     static List<String> of(ImageStore store, String image) throws IOException {
         Set<String> here = new LinkedHashSet<>();
         collect(store, image, here);
         return List.copyOf(here);
     }
 
-    /// Visits each digest once, because an index may refer to another many times.
+    /// Adds a manifest and all stored pieces below the manifest to a set. Visits each digest once, because an
+    /// index may refer to another index many times.
     private static void collect(ImageStore store, String image, Set<String> digests) throws IOException {
         if (digests.contains(image) || store.size(image).isEmpty()) {
             return;

@@ -1,8 +1,8 @@
-/// Shares images between the nodes of a swarm: fetches pieces from other nodes and serves its own. Start at
-/// [SharedImages]; [SharedOrigin] fetches, [PieceServer] serves.
+/// Shares images between the nodes of a swarm: each node fetches pieces (blobs) from other nodes, and serves local
+/// pieces. Start at [SharedImages]; [SharedOrigin] fetches, and [PieceServer] serves.
 ///
-/// **Invariant:** a node sends pieces only to nodes that the leader has named, and uses a piece only after checking
-/// its digest.
+/// **Invariant:** a node sends pieces only to nodes that the leader has authorized, and uses a piece only after
+/// verifying the digest.
 @NullMarked
 package io.panal.node.sharing;
 

@@ -39,8 +39,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The running parts of a node in a swarm. It observes them for `NodeReconciler` and carries out its steps, both
-/// on the thread of [SwarmMembership]. Other threads only read.
+/// Holds the running components of a node in a swarm: agent, manager role, keys and links.
+///
+/// Reports the components' state to `NodeReconciler` and executes the reconciler's steps, both on the thread of
+/// [SwarmMembership]. Other threads only read.
 final class ActiveMembership implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ActiveMembership.class.getName());
 
@@ -59,9 +61,9 @@ final class ActiveMembership implements AutoCloseable {
     private Optional<Autolock> keyLock = Optional.empty();
     private Node.Description description;
 
-    /// Starts nothing.
+    /// Creates the components from the stored membership, without starting anything.
     ///
-    /// @param onChange runs when the facts may have changed; must not block
+    /// @param onChange the callback for when the node's facts may have changed; must not block
     ActiveMembership(SwarmNode.Host host, SwarmFiles files, Saved saved, Runnable onChange) throws IOException {
         this.host = host;
         this.files = files;
@@ -76,8 +78,11 @@ final class ActiveMembership implements AutoCloseable {
         agent = new WorkerRole(host, buildHello(""), connection, this::onStreamOpened);
     }
 
+    /// The membership details and TLS credentials with which a node starts in a swarm.
     record Saved(Details details, Credentials credentials) {}
 
+    /// Returns the node's observed state as the input of `NodeReconciler`: orders, session, address, keys, disk
+    /// and Raft member.
     NodeFacts facts() throws IOException {
         LeaderContact.ContactState contactState = contact.snapshot();
         Optional<HostAddress> address = currentAddress();
@@ -190,7 +195,8 @@ final class ActiveMembership implements AutoCloseable {
         role.announceAddress();
     }
 
-    /// With a log that cannot be opened, the role starts halted.
+    /// Starts the manager role, and connects the role to events, health checks and the agent. If the Raft log
+    /// cannot be reopened, the role starts halted.
     ManagerRole startManager(ManagerRole.StartMode startMode) throws IOException {
         ConsensusSettings settings = settings();
         var callbacks = new ManagerRole.ExitCallbacks(onChange, onChange, contact::onNewerGeneration, host.onFatalError());
@@ -214,7 +220,7 @@ final class ActiveMembership implements AutoCloseable {
         return role;
     }
 
-    /// Follows the swarm's autolock from now on.
+    /// Starts keeping the keys on disk in line with the swarm's autolock setting.
     void startAutolock() {
         keyLock = manager.map(role -> new Autolock(role, files.certificates(), identity, keys::markKeyExposed));
     }
@@ -246,6 +252,8 @@ final class ActiveMembership implements AutoCloseable {
         host.listeners().setPort(NodeListeners.Purpose.MANAGER, Optional.empty());
     }
 
+    /// Turns this node into a worker and archives the Raft log, after another manager has run
+    /// `--force-new-cluster`.
     private void keepPreviousLog() throws IOException {
         LeaderContact.ContactState contactState = contact.snapshot();
         store(details.withManagerRole(false));
@@ -266,7 +274,9 @@ final class ActiveMembership implements AutoCloseable {
         description = NodeDescription.of(host);
     }
 
-    /// Tells the leader what has changed since the last call.
+    /// Reports changes of the node's description and membership to the leader.
+    ///
+    /// @param problem the reason why the node cannot reach the desired role; empty normally
     void report(String problem) throws IOException {
         if (!description.hostname().equals(NodeDescription.hostname())) {
             refreshDescription();
@@ -274,6 +284,7 @@ final class ActiveMembership implements AutoCloseable {
         agent.updateHello(buildHello(problem));
     }
 
+    /// Returns the first message of a session, with the node's description and membership report.
     Upward.Hello buildHello(String problem) {
         Credentials credentials = identity.credentials();
         var report = new Membership.Report(
@@ -286,15 +297,15 @@ final class ActiveMembership implements AutoCloseable {
         return new Upward.Hello(description.withTlsInfo(TlsInfos.of(credentials)), details.dataPathAddress(), report);
     }
 
-    /// This node dials its own manager at the listen address, because the advertised one may belong to a gateway
-    /// that does not route back.
+    /// Returns the address to dial for a manager. This node's own manager is dialled at the listen address,
+    /// because the advertised address may belong to a gateway that does not route back.
     private String dialAddress(String address) {
         return manager.isPresent() && address.equals(details.advertiseAddress())
                 ? NodeAddresses.localDialAddress(details.listenAddress())
                 : address;
     }
 
-    /// The managers that the agent may open a session with.
+    /// Returns the addresses of the managers that the agent may open a session with, the known leader first.
     private List<String> sessionManagers() {
         Optional<ManagerRole> running = manager.filter(role -> role.memberStatus() == NodeFacts.Member.LISTED);
         if (running.flatMap(ManagerRole::leader).equals(Optional.of(nodeId()))) {
@@ -349,7 +360,7 @@ final class ActiveMembership implements AutoCloseable {
         return contact.snapshot();
     }
 
-    /// Containers on the host continue to run.
+    /// Stops the agent, the manager role and the links. The containers on the host keep running.
     @Override
     public void close() {
         agent.close();

@@ -11,16 +11,20 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// What this node has last heard from the managers. The links write it, and the membership's actor reads it.
+/// Holds the state of this node's session with the leader, and the membership data last received from the
+/// managers. The links write, and the membership's actor reads.
 final class LeaderContact {
-    /// A manager's node asks only the leader that its log names, and nobody during an election, in which each
-    /// handshake delays the votes. After this time it asks all, in case its log no longer advances.
+    /// The time for which a manager's agent dials only the leader named by the local Raft log, and nobody during
+    /// an election, because each handshake delays the votes. Afterwards the agent tries all managers, in case the
+    /// local log no longer advances.
     private static final Duration LOG_TRUST_PERIOD = Duration.ofSeconds(5);
 
     private static final Duration RECONNECT_TIMEOUT = Duration.ofSeconds(10);
 
-    /// @param leader host:port of the last session's manager
-    /// @param otherHost the address of a living host with this node's identity
+    /// A snapshot of the session's state and of the data last received from the managers.
+    ///
+    /// @param leader the `host:port` of the last session's manager
+    /// @param otherHost the address of another live host with this node's identity
     record ContactState(
             Optional<Membership.Orders> orders,
             Assignments.Trust trust,
@@ -41,7 +45,10 @@ final class LeaderContact {
     private Optional<Deadline> reconnectDeadline = Optional.empty();
     private Deadline logTrustDeadline = Deadline.after(LOG_TRUST_PERIOD);
 
-    /// @param onChange must not block
+    /// Creates the state of a node that has no session yet.
+    ///
+    /// @param managers the last known manager addresses; not empty
+    /// @param onChange the callback for changes; must not block
     LeaderContact(List<String> managers, Runnable onChange) {
         this.managers = managers;
         leader = managers.getFirst();
@@ -56,7 +63,7 @@ final class LeaderContact {
         return new ContactState(orders, trust, managers, generation, effectiveSession, leader, otherHost);
     }
 
-    /// The agent starts, or its session has ended.
+    /// Records that the agent is looking for the leader, after the agent's start or the end of a session.
     synchronized void onConnecting() {
         if (isOpen || reconnectDeadline.isEmpty()) {
             reconnectDeadline = Optional.of(Deadline.after(RECONNECT_TIMEOUT));
@@ -69,6 +76,7 @@ final class LeaderContact {
         logTrustDeadline = Deadline.after(LOG_TRUST_PERIOD);
     }
 
+    /// Returns whether the agent should still dial only the leader that the local Raft log names.
     synchronized boolean trustsLog() {
         return !logTrustDeadline.isOver();
     }
@@ -85,13 +93,14 @@ final class LeaderContact {
         }
     }
 
+    /// Records that the leader has rejected the session, because another host may have this node's identity.
     synchronized void onIdentityTaken(Downward.Taken taken) {
         reconnectDeadline = Optional.of(Deadline.after(RECONNECT_TIMEOUT));
         otherHost = otherHost.or(() -> taken.isAlive() ? Optional.of(taken.address()) : Optional.empty());
         onChange.run();
     }
 
-    /// Another manager has recreated the swarm, and has proven it.
+    /// Records the proof that another manager has recreated the swarm, with a newer generation of the Raft log.
     synchronized void onNewerGeneration(long newGeneration) {
         generation = Math.max(generation, newGeneration);
         onChange.run();

@@ -9,7 +9,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/// A connection to this node's own engine: it works without a leader.
+/// A stream to this node's own Engine API over a Unix socket, which works without a leader.
 record LocalEngineStream(SocketChannel socket) implements ByteStream {
     private static final System.Logger LOG = System.getLogger(LocalEngineStream.class.getName());
     private static final int BUFFER_BYTES = 32 << 10;

@@ -8,16 +8,19 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/// File with what this node needs, beside its certificate, to rejoin its swarm after a restart.
+/// The file with the IDs and addresses that this node needs, besides the certificate, to rejoin the swarm after a
+/// restart.
 ///
-/// @param path `DATA/swarm/seat`
+/// @param path the file `DATA/swarm/seat`
 public record MembershipFile(Path path) {
-    /// @param manager whether the node has a log
-    /// @param listenAddress host:port at which this node listens for managers and agents
-    /// @param advertiseAddress host:port at which others reach this node
-    /// @param dataPathAddress underlay address for overlay packets
-    /// @param managers last known addresses of managers, host:port
-    /// @param hostAddress empty from release 0.1.0
+    /// The stored IDs, role and addresses of this node in a swarm.
+    ///
+    /// @param manager whether the node has a Raft log
+    /// @param listenAddress the `host:port` at which this node listens for managers and agents
+    /// @param advertiseAddress the `host:port` at which other nodes reach this node
+    /// @param dataPathAddress the underlay address for overlay packets
+    /// @param managers the last known addresses of managers, as `host:port`
+    /// @param hostAddress the host's own address behind the advertised address; empty in files from release 0.1.0
     public record Details(
             String clusterId,
             String nodeId,
@@ -31,9 +34,9 @@ public record MembershipFile(Path path) {
             managers = List.copyOf(managers);
         }
 
-        /// The addresses of a request, for a node without an id.
+        /// Resolves the addresses of an init or join request, for a node that has no ID yet.
         ///
-        /// @param managers none for the only manager
+        /// @param managers the managers to join; empty if this node is the only manager
         static Details fromRequest(Swarm.Addresses requested, List<String> managers, NodeOptions options) throws IOException {
             NodeAddresses.HostPort listen = NodeAddresses.resolveListen(requested.listen());
             String named = options.addressToAdvertise(requested.advertise(), listen);
@@ -52,7 +55,8 @@ public record MembershipFile(Path path) {
                     HostAddress.forAdvertisedAddress(advertise.host(), isFixed));
         }
 
-        /// The same node after a request, which keeps the addresses that it does not name.
+        /// Returns the same node's details with the requested addresses. Addresses that the request omits are
+        /// kept.
         Details withAddresses(Swarm.Addresses requested) throws IOException {
             NodeAddresses.HostPort listen = NodeAddresses.resolveListen(requested.listen());
             SwarmPorts.requireUsable(listen.toString(), listenAddress);
@@ -75,7 +79,8 @@ public record MembershipFile(Path path) {
                     hostAddress);
         }
 
-        /// Replaces the host's former address wherever this node uses it.
+        /// Returns a copy in which the host's new address replaces the previous address, as the advertised and
+        /// as the data path address.
         Details withHostAddress(HostAddress next) {
             String from = hostAddress.orElse(next).address();
             String advertise = NodeAddresses.hostOf(advertiseAddress).equals(from)

@@ -16,7 +16,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/// What `docker info` says about this node's swarm.
+/// Builds the swarm section of `docker info`, and the messages about this node's membership problems.
 final class MembershipInfo {
 
     private MembershipInfo() {}
@@ -73,7 +73,7 @@ final class MembershipInfo {
         return addresses.stream().map(address -> new Swarm.Peer("", address)).toList();
     }
 
-    /// The change of role that is under way, if no problem holds it up.
+    /// Describes the promotion or demotion that is in progress without a problem; otherwise empty.
     static Optional<String> describeRoleChange(SwarmMembership.Status status) {
         if (status.next() == Wait.DISMISSAL) {
             return Optional.of("the demotion waits for the leader's order to erase the log");
@@ -84,7 +84,10 @@ final class MembershipInfo {
                 .map(_ -> "the promotion waits until this node has received the log");
     }
 
-    /// A text changes only when its cause does, because the leader stores it.
+    /// Returns the message, with the remedy, for the condition that the node is waiting on; an empty string
+    /// without a problem.
+    ///
+    /// The message changes only with the cause, because the leader stores the message.
     static String describeProblem(Wait wait, ActiveMembership node, SwarmFiles files) {
         String rejoin =
                 "run \"docker swarm join --token <token> <manager>:2377\" here, with the token of \"docker swarm join-token %s\" on a manager. The node keeps its id, labels and volumes"

@@ -16,24 +16,26 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// Addresses as `--listen-addr`, `--advertise-addr` and `--data-path-addr` take them: an address or an interface,
-/// with a port or without.
+/// Parses and resolves `--listen-addr`, `--advertise-addr` and `--data-path-addr`: an IP address or an interface
+/// name, with an optional port.
 public final class NodeAddresses {
     public static final int MANAGER_PORT = 2377;
 
     private static final String NOT_AN_ADDRESS =
             "%s must be a non-zero IP address or network interface (with optional port number)";
 
-    /// Devices that container engines create: bridges, veth pairs and the node's endpoint in the ingress network.
+    /// Matches the interfaces that container engines create: bridges, veth pairs and the node's endpoint in the
+    /// ingress network.
     private static final Pattern ENGINE_INTERFACES = Pattern.compile("(panal|docker|veth).*|br-[0-9a-f]{12}");
 
-    /// @param host an IP address
+    /// An IP address with a port.
     public record HostPort(String host, int port) {
         @Override
         public String toString() {
             return host.contains(":") ? "[%s]:%d".formatted(host, port) : "%s:%d".formatted(host, port);
         }
 
+        /// Converts the host and port to a socket address, for binding or connecting.
         public InetSocketAddress toSocketAddress() {
             return new InetSocketAddress(host, port);
         }
@@ -41,14 +43,19 @@ public final class NodeAddresses {
 
     private NodeAddresses() {}
 
-    /// @param text empty means every address of this host
+    /// Resolves `--listen-addr`, with 2377 as the default port.
+    ///
+    /// @param text the option's value; empty means every address of this host
     static HostPort resolveListen(String text) throws IOException {
         HostPort parsed = split(text.isEmpty() ? "0.0.0.0" : text, MANAGER_PORT);
         return new HostPort(resolveAddress(parsed.host(), "listen address", true), parsed.port());
     }
 
-    /// @param text if empty, chooses this host's only address, or the one that routes to the remote
-    /// @param remote a manager's host; empty if there is none yet
+    /// Resolves `--advertise-addr`, with the listen port as the default port.
+    ///
+    /// @param text the option's value; empty selects a specific listen address, or else the address that routes to
+    ///     `remote`, or this host's only address
+    /// @param remote a manager's host; empty if there is no manager yet
     static HostPort resolveAdvertise(String text, HostPort listen, String remote) throws IOException {
         if (!text.isEmpty()) {
             HostPort parsed = split(text, listen.port());
@@ -60,11 +67,16 @@ public final class NodeAddresses {
         return new HostPort(remote.isEmpty() ? soleHostAddress() : sourceAddressFor(remote), listen.port());
     }
 
-    /// @param text if empty, the advertised address is used
+    /// Resolves `--data-path-addr` to an IP address.
+    ///
+    /// @param text the option's value; empty selects the advertised address
     static String resolveDataPath(String text, HostPort advertise) throws IOException {
         return text.isEmpty() ? advertise.host() : resolveAddress(text, "data path address", false);
     }
 
+    /// Splits `host[:port]`, where an IPv6 host with a port is in brackets.
+    ///
+    /// @throws HttpRefusal with status 400 if the port is invalid
     public static HostPort split(String text, int defaultPort) throws HttpRefusal {
         int colon = text.lastIndexOf(':');
         boolean hasPort = colon >= 0 && (text.indexOf(':') == colon || text.charAt(colon - 1) == ']');
@@ -80,8 +92,9 @@ public final class NodeAddresses {
         return new HostPort(bare, Integer.parseInt(digits));
     }
 
-    /// @param remotes managers' addresses as the user typed them, with or without a port
-    /// @return the same addresses, each with a port
+    /// Adds the default manager port to each address that has no port.
+    ///
+    /// @param remotes the managers' addresses as the user typed them
     static List<String> withManagerPorts(List<String> remotes) throws HttpRefusal {
         List<String> complete = new ArrayList<>();
         for (String remote : remotes) {
@@ -90,9 +103,9 @@ public final class NodeAddresses {
         return complete;
     }
 
-    /// Returns the address at which this host itself reaches a listener.
+    /// Returns the address at which this host reaches a local listener: loopback in place of a wildcard address.
     ///
-    /// @param listen the address to listen on, for example `0.0.0.0:2377`
+    /// @param listen the listen address, for example `0.0.0.0:2377`
     static String localDialAddress(String listen) {
         int colon = listen.lastIndexOf(':');
         return switch (hostOf(listen)) {
@@ -102,7 +115,7 @@ public final class NodeAddresses {
         };
     }
 
-    /// Returns the host of an address with a port, or the address itself if it has no port.
+    /// Returns the host part of an address, without the optional port and without IPv6 brackets.
     static String hostOf(String address) {
         int colon = address.lastIndexOf(':');
         boolean hasPort = colon >= 0 && (address.startsWith("[") || address.indexOf(':') == colon);
@@ -114,6 +127,7 @@ public final class NodeAddresses {
         return text.matches("([0-9]+\\.){3}[0-9]+|[0-9a-fA-F:.]*:[0-9a-fA-F:.]*");
     }
 
+    /// Resolves an interface name or an IP literal to an IP address.
     private static String resolveAddress(String text, String description, boolean allowsWildcard) throws IOException {
         Optional<NetworkInterface> device = Optional.ofNullable(NetworkInterface.getByName(text));
         if (device.isPresent()) {
@@ -145,7 +159,9 @@ public final class NodeAddresses {
                         new HttpRefusal(400, "interface %s has no usable addresses for the %s".formatted(name, what)));
     }
 
-    /// Returns the host's only IPv4 address, or its only IPv6 address if it has no IPv4.
+    /// Returns the host's only IPv4 address, or the only IPv6 address on a host without IPv4.
+    ///
+    /// @throws HttpRefusal if there is no such address, or several
     private static String soleHostAddress() throws IOException {
         List<InetAddress> all = Collections.list(NetworkInterface.getNetworkInterfaces()).stream()
                 .filter(device -> !ENGINE_INTERFACES.matcher(device.getName()).matches())
@@ -171,7 +187,7 @@ public final class NodeAddresses {
         return usable.getFirst();
     }
 
-    /// Returns the source address of packets to the remote; sends nothing.
+    /// Returns the local address that the kernel would use to reach a remote host. Sends no packet.
     private static String sourceAddressFor(String remote) throws IOException {
         var target = new InetSocketAddress(remote, MANAGER_PORT);
         if (target.isUnresolved()) {

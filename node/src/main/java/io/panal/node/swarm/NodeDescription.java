@@ -14,16 +14,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Describes this host to the managers: name, processors, memory, engine.
+/// Describes this host to the managers: hostname, CPUs, memory and engine.
 ///
-/// Memory and processors are the limits of the daemon's own cgroup if these are lower than the host's: a machine with
+/// Memory and CPUs are the limits of the daemon's cgroup if these are lower than the host's: a machine with
 /// `--memory 512` offers 512 MB to the scheduler.
 public final class NodeDescription {
     private NodeDescription() {}
 
-    /// @param engineVersion version of this program
-    /// @param options options from the daemon's settings
-    /// @param tlsInfo the swarm's root and this node's issuer
+    /// Returns this host's current description: platform, resources, labels, drivers and addresses.
+    ///
+    /// @param engineVersion the version of this program
+    /// @param options the node options from the daemon's settings
+    /// @param tlsInfo the swarm's root CA and the issuer of this node's certificate
     public static Node.Description describe(String engineVersion, NodeOptions options, Node.TlsInfo tlsInfo)
             throws IOException {
         return new Node.Description(
@@ -37,18 +39,20 @@ public final class NodeDescription {
                 Optional.empty());
     }
 
-    /// The description without the node's certificate.
+    /// Returns the host's description with the transfer port, but without certificate information.
     static Node.Description of(SwarmNode.Host host) throws IOException {
         return describe(host.engineVersion(), host.options().get(), TlsInfos.NONE)
                 .withTransferPort(host.images().port());
     }
 
-    /// Names the running kernel and its network namespace, which no copy of a disk contains.
+    /// Returns an ID of the running kernel and network namespace. No copy of a disk contains this ID, so clones of
+    /// a host differ.
     static String hostId() throws IOException {
         return PathIdentity.of(Path.of("/proc/self/ns/net"));
     }
 
-    /// The scheduler gives a task only to a node that names its drivers here.
+    /// Returns this node's log, network and volume drivers. The scheduler assigns a task only to a node that lists
+    /// the task's drivers.
     private static List<Node.Plugin> plugins() {
         return Stream.of(
                         Drivers.LOG_DRIVERS.stream().map(name -> new Node.Plugin("Log", name)),
@@ -58,7 +62,8 @@ public final class NodeDescription {
                 .toList();
     }
 
-    /// Asks the kernel, because the variable `HOSTNAME` may be inherited from another host.
+    /// Reads the hostname from the kernel, because the environment variable `HOSTNAME` may be inherited from
+    /// another host.
     public static String hostname() throws IOException {
         return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
     }

@@ -8,10 +8,11 @@ import java.io.IOException;
 /// Connects a manager to the Engine APIs of the swarm's nodes.
 @FunctionalInterface
 public interface NodeEngines {
-    /// Opens a connection to a node's engine for one request: HTTP/1.1 in both directions.
+    /// Opens an HTTP/1.1 connection to a node's Engine API, for one request.
     ///
-    /// The engine answers only requests about containers of tasks. Empty messages in its answer mean nothing.
+    /// The engine serves only requests about the containers of tasks. Empty messages in the response must be
+    /// ignored.
     ///
-    /// @throws IOException if the node does not answer
+    /// @throws IOException if the node does not respond
     ByteStream connect(Id<Node> node) throws IOException, InterruptedException;
 }

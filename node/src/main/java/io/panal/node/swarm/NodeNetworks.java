@@ -4,12 +4,13 @@ import io.panal.core.model.Node;
 import io.panal.node.host.NetworkHealth;
 import java.io.IOException;
 
-/// Asks other nodes about their networks.
+/// Runs the network check on other nodes of the swarm.
 @FunctionalInterface
 public interface NodeNetworks {
-    /// Has the node compare its kernel's state with the wanted one. Blocks; interrupt the thread to cancel it.
+    /// Has a node compare the kernel's network state with the desired state. Blocks; interrupt the thread to
+    /// cancel.
     ///
     /// @param repair whether the node repairs the differences
-    /// @throws IOException with the reason, as a sentence, if the node cannot be asked
+    /// @throws IOException with a message for the user, if the node cannot be queried
     NetworkHealth examine(Node node, boolean repair) throws IOException, InterruptedException;
 }

@@ -8,16 +8,16 @@ import java.util.TreeMap;
 
 /// The daemon's settings for this node in a swarm.
 ///
-/// @param labels engine labels, for constraints (`engine.labels`)
-/// @param resources generic resources of the node
-/// @param advertiseAddress default address or interface to advertise; empty chooses one
-/// @param transferPort the port for images and volumes that other nodes fetch
+/// @param labels the engine labels, for constraints (`engine.labels`)
+/// @param resources the node's generic resources
+/// @param advertiseAddress the default address or interface to advertise; empty for automatic selection
+/// @param transferPort the TCP port from which other nodes fetch images and volumes
 public record NodeOptions(
         Map<String, String> labels,
         List<TaskSpec.GenericResource> resources,
         String advertiseAddress,
         int transferPort) {
-    /// No options set.
+    /// The defaults: no labels or resources, automatic address selection, and the default transfer port.
     public static final NodeOptions NONE = new NodeOptions(Map.of(), List.of(), "", Node.TRANSFER_PORT);
 
     public NodeOptions {
@@ -25,10 +25,10 @@ public record NodeOptions(
         resources = List.copyOf(resources);
     }
 
-    /// Returns the address to advertise.
+    /// Returns the requested advertise address, or else the configured default.
     ///
-    /// @param requested the address of the request; empty if it has none
-    /// @param listen if this is a single address, it is advertised
+    /// @param requested the address in the request; may be empty
+    /// @param listen the listen address; a specific address disables the default, and is advertised instead
     String addressToAdvertise(String requested, NodeAddresses.HostPort listen) {
         boolean isEverywhere = listen.host().equals("0.0.0.0") || listen.host().matches("[0:]+");
         return requested.isEmpty() && isEverywhere ? advertiseAddress : requested;

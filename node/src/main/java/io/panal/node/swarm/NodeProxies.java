@@ -9,18 +9,19 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/// The proxies for routes on the swarm's nodes.
+/// Queries the state of the HTTP proxies that serve routes on the swarm's nodes.
 public interface NodeProxies {
-    /// The most lines of its access log that a node reports.
+    /// Limits the access log lines in a node's report.
     int REQUESTS_MAX = 1000;
 
-    /// The most routes with a closed port that a node reports.
+    /// Limits the routes with a closed port in a node's report.
     int CLOSED_PORTS_MAX = 100;
 
-    /// A node may be hostile, so its texts are cut and lose their control characters.
+    /// The status of one node's proxy. The node is untrusted, so all strings are truncated and stripped of control
+    /// characters.
     ///
-    /// @param problem why the node does not serve all routes; empty if it does
-    /// @param requests the last lines of its access log, oldest first
+    /// @param problem the reason why the node does not serve all routes; empty normally
+    /// @param requests the last lines of the access log, oldest first
     record Report(String problem, List<ClosedPort> closedPorts, List<String> requests) {
         public Report {
             problem = Printable.line(problem, 1000);
@@ -32,7 +33,7 @@ public interface NodeProxies {
         }
     }
 
-    /// A route on whose port one of the node's ready tasks does not listen.
+    /// A route whose target port is not open in one of the node's ready tasks.
     record ClosedPort(String route, String problem) {
         public ClosedPort {
             route = Printable.line(route, 1000);
@@ -40,11 +41,14 @@ public interface NodeProxies {
         }
     }
 
-    /// Why this node does not serve all routes.
+    /// Returns the reason why this node's proxy does not serve all routes; empty normally.
     Optional<String> ownProblem();
 
-    /// Only a manager can ask another node.
+    /// Fetches the status of a node's proxy. Only a manager can query another node.
+    ///
+    /// @param requests the number of access log lines to include
     Report fetchReport(Id<Node> node, int requests) throws IOException, InterruptedException;
 
+    /// Has a node examine whether the node could hold a moving (VRRP) address, and returns the result.
     AddressProbe probe(Id<Node> node, MovingAddress address) throws IOException, InterruptedException;
 }

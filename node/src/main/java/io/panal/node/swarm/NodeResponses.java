@@ -4,11 +4,15 @@ import io.panal.consensus.link.ByteStream;
 import io.panal.core.codec.Codec;
 import java.io.IOException;
 
-/// Reads a node's one answer to a manager's question. That node may be compromised.
+/// Decodes a node's single response to a manager's request, within a memory limit, because the node may be
+/// compromised.
 final class NodeResponses {
     private NodeResponses() {}
 
-    /// @param type a record whose constructor refuses missing values
+    /// Receives and decodes one message from a stream.
+    ///
+    /// @param type a record whose constructor rejects missing values
+    /// @throws IOException if the response is missing or malformed
     static <T> T receive(ByteStream stream, Class<T> type) throws IOException, InterruptedException {
         return read(stream.receive().orElseThrow(() -> new IOException("the node gave no response: try again")), type);
     }

@@ -12,9 +12,10 @@ import io.panal.volumes.keeper.VolumeInquiries;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/// Answers the streams that managers open to this host, by their kind.
+/// Dispatches the streams that managers open to this node by kind, such as logs, network checks and volume
+/// queries.
 ///
-/// @param engine socket on which the daemon answers requests about tasks
+/// @param engine the socket on which the daemon serves requests about tasks
 public record NodeStreams(
         Containers containers,
         Dataplane dataplane,

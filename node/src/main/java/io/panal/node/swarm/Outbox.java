@@ -5,14 +5,14 @@ import io.panal.core.codec.Codec;
 import java.util.ArrayDeque;
 import java.util.Queue;
 
-/// The messages that wait to be sent to the leader; adding one never waits.
+/// Queues this node's messages to the leader. Adding a message never blocks.
 ///
-/// If the leader reads too slowly, the session is given up with all that waits. That loses nothing, because each
-/// session begins with the node's full state, whereas a session with one message missing would stay wrong.
+/// If the leader reads too slowly, the session is aborted and the queue is dropped. Nothing is lost, because each
+/// session begins with the node's full state, whereas a session with one missing message would stay inconsistent.
 final class Outbox {
-    /// The smallest daemon has 128 MB, and a message has at most 8 MB.
+    /// Limits the memory of the queued messages. The smallest daemon has 128 MB, and a message has at most 8 MB.
     static final int BYTES_MAX = 16 << 20;
-    /// What the queue needs for each message beside its content.
+    /// The memory that the queue needs for each message, in addition to the content.
     private static final int OVERHEAD_BYTES = 64;
 
     private final Runnable endSession;
@@ -20,12 +20,14 @@ final class Outbox {
     private long bytes;
     private boolean hasOverflowed;
 
-    /// @param endSession must not block
+    /// Creates an empty queue.
+    ///
+    /// @param endSession the callback that aborts the session on overflow; must not block
     Outbox(Runnable endSession) {
         this.endSession = endSession;
     }
 
-    /// Begins a session with its first message, and drops those of the former one.
+    /// Drops the messages of the previous session, and queues the first message of a new session.
     synchronized void beginSession(Upward hello) {
         clear();
         hasOverflowed = false;
@@ -38,6 +40,8 @@ final class Outbox {
         }
     }
 
+    /// Queues a message, or drops the whole queue if the limit is exceeded. Returns true only for the message that
+    /// causes the overflow.
     private synchronized boolean enqueueOrOverflow(byte[] message) {
         if (hasOverflowed) {
             return false;
@@ -58,7 +62,7 @@ final class Outbox {
         bytes = 0;
     }
 
-    /// Waits for the next message, and returns it encoded.
+    /// Waits for the next message, and returns the serialized bytes.
     synchronized byte[] take() throws InterruptedException {
         while (waiting.isEmpty()) {
             wait();

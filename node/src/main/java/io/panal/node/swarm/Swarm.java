@@ -19,90 +19,101 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/// This node's swarm membership, as the Engine API needs it. Methods block and are thread-safe.
-/// [SwarmNode] implements it.
+/// The Engine API's access to this node's swarm membership, implemented by [SwarmNode]. The methods block, and are
+/// thread-safe.
 ///
-/// An `HttpRefusal` contains the status and message for the user; other failures are answered with 500.
+/// An `HttpRefusal` carries the status and message for the user; other failures result in status 500.
 public interface Swarm extends  Gate.State {
-    /// Creates keys and certificates.
+    /// Returns the generator of the swarm's keys and certificates.
     KeyMaker keys();
 
-    /// Whether this node is in a swarm, and as what.
+    /// Returns whether this node is in a swarm, and in which role.
     SwarmStanding standing();
 
-    /// Returns a state that includes every change that was answered before the call. Call it only on a manager.
+    /// Returns a cluster state that includes every change acknowledged before the call. Call this method only on a
+    /// manager.
     @Override
     View view() throws IOException;
 
-    /// Returns the state without asking other managers, if this node leads and a majority has stored a change
-    /// that it
-    /// proposed in the last 100 ms. Unlike [#view], it lacks the changes of a leader that was elected since.
+    /// Returns the cluster state without contacting other managers, if this node leads and a majority has stored a
+    /// change proposed in the last 100 ms; otherwise empty.
+    ///
+    /// Unlike [#view], the result lacks the changes of a leader that was elected since.
     default Optional<View> viewOfBusyLeader() {
         return Optional.empty();
     }
 
-    /// Returns this node's own copy of the state, which may be old; empty on a worker and outside a swarm.
+    /// Returns this node's local copy of the cluster state, which may be stale; empty on a worker and outside a
+    /// swarm.
     @Override
     Optional<View> localView();
 
-    /// Sends a command to the leader, and waits until the change is committed. Call it only on a manager.
+    /// Sends a command to the leader, and waits until the change is committed. Call this method only on a manager.
     Response submit(Command command) throws IOException;
 
-    /// The swarm's part of `docker info`; answers even without a quorum.
+    /// Returns the swarm section of `docker info`. Works even without a quorum.
     Membership membership();
 
-    /// What keeps this node from its role or from its leader, for a user; empty if nothing does.
+    /// Returns a message that explains why this node has not reached the desired role or the leader; empty
+    /// normally.
     default Optional<String> waitReason() {
         return Optional.empty();
     }
 
-    /// Why other nodes cannot fetch images and volumes from this one; empty if they can.
+    /// Returns the reason why other nodes cannot fetch images and volumes from this node; empty normally.
     default Optional<String> portProblem() {
         return Optional.empty();
     }
 
-    /// Facts for metrics that the state does not contain; empty outside a swarm.
+    /// Returns the metric values that the cluster state does not contain; empty outside a swarm.
     default Optional<Metrics> metrics() {
         return Optional.empty();
     }
 
-    /// Asks a node about a volume. Call it only on a manager.
+    /// Sends a request about a volume to a node, and returns the response. Call this method only on a manager.
     default VolumeInquiries.Response queryVolume(Id<Node> node, VolumeInquiries.Question question)
             throws IOException, InterruptedException {
         throw new IOException("this node cannot ask node " + node);
     }
 
-    /// Has a node carry a volume, or list Docker's volumes if the request is empty. Only a manager may call this.
+    /// Asks a node to hand a volume over between Docker and Panal. Call this method only on a manager.
+    ///
+    /// @param request the handover; empty to list Docker's volumes and standalone containers instead
     default VolumeCarrier.Response askCarrier(Id<Node> node, Optional<VolumeCarrier.Carry> request)
             throws IOException, InterruptedException {
         return queryVolume(node, new VolumeInquiries.OfDocker(request)).requireDocker();
     }
 
-    /// Creates a swarm.
+    /// Creates a swarm with this node as the only manager, as `docker swarm init` does.
     ///
-    /// @return this node's id in it
+    /// @return this node's ID
     String init(Init request) throws IOException;
 
-    /// Makes this node the only manager of a swarm with a saved state.
+    /// Makes this node the only manager of a swarm that is restored from a saved state.
     ///
-    /// @param force whether it may be in that swarm already
-    /// @return this node's id in it
+    /// @param force whether this node may already be in that swarm
+    /// @return this node's ID
     String restore(Addresses addresses, boolean force, View saved) throws IOException;
 
-    /// Joins a swarm, or returns to its own one; refuses after 20 s and continues in the background.
+    /// Joins a swarm, or rejoins the node's own swarm. After 20 s the call fails, and the join continues in the
+    /// background.
     void join(Join request) throws IOException;
 
-    /// Leaves the swarm.
+    /// Leaves the swarm, as `docker swarm leave` does.
     ///
-    /// @param force leaves even if that destroys the swarm's state
+    /// @param force whether to leave even if that destroys the swarm's state
     void leave(boolean force) throws IOException;
 
-    /// Unlocks a manager's keys.
+    /// Decrypts an autolocked manager's keys with the unlock key, as `docker swarm unlock` does.
     void unlock(String key) throws IOException;
 
-    /// @param certificateEnd when this node's certificate expires
-    /// @param rootEnd when the swarm's root certificate expires
-    /// @param transactions how long it took to commit changes; only on managers, as are the next two
+    /// The values for this node's swarm metrics that are not in the cluster state.
+    ///
+    /// @param certificateEnd the expiry of this node's certificate
+    /// @param rootEnd the expiry of the swarm's root CA certificate
+    /// @param transactions the commit latencies; only on managers
+    /// @param turnCpuTimes the CPU times of the leader's turns; only on managers
+    /// @param observation the manager's in-memory observations; only on managers
     record Metrics(
             String swarmId,
             Instant certificateEnd,
@@ -111,31 +122,40 @@ public interface Swarm extends  Gate.State {
             Optional<Histogram> turnCpuTimes,
             Optional<Observation> observation) {}
 
-    /// @param state inactive, pending, active, locked or error
-    /// @param error why the node cannot work in the swarm; empty if it can
-    /// @param managers managers that this node connects to
+    /// This node's swarm status, as `docker info` shows.
+    ///
+    /// @param state the word `inactive`, `pending`, `active`, `locked` or `error`
+    /// @param control whether this node is a manager
+    /// @param error the reason why the node cannot work in the swarm; empty normally
+    /// @param managers the managers that this node connects to
     record Membership(
             String nodeId, String nodeAddress, String state, boolean control, String error, List<Peer> managers) {
         public Membership {
             managers = List.copyOf(managers);
         }
 
-        /// For a node outside a swarm.
+        /// Returns the status `inactive` of a node outside a swarm.
         public static Membership none() {
             return new Membership("", "", "inactive", false, "", List.of());
         }
     }
 
-    /// @param address host:port
+    /// A manager in `RemoteManagers` of `docker info`.
+    ///
+    /// @param nodeId the manager's ID; empty if unknown
+    /// @param address the manager's `host:port`
     record Peer(String nodeId, String address) {}
 
-    /// As the user has typed them: addresses or interfaces, the first two with an optional port. Empty chooses one.
+    /// The unresolved values of `--listen-addr`, `--advertise-addr` and `--data-path-addr`: addresses or interface
+    /// names, the first two with an optional port. An empty string means automatic selection.
     record Addresses(String listen, String advertise, String dataPath) {}
 
-    /// `POST /swarm/init`.
+    /// The parsed request of `POST /swarm/init`.
     record Init(Addresses addresses, Cluster.Addressing addressing, boolean forceNewCluster, InitSettings settings) {}
 
-    /// `POST /swarm/join`.
+    /// The parsed request of `POST /swarm/join`.
+    ///
+    /// @param remotes the addresses of managers to contact
     record Join(Addresses addresses, List<String> remotes, String token, String availability) {
         public Join {
             remotes = List.copyOf(remotes);

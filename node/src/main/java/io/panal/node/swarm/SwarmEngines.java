@@ -12,8 +12,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 
-/// Connects to other nodes' engines over the links that these nodes opened: each stream is one connection to a unix
-/// socket of the node's daemon.
+/// Tunnels Engine API connections to other nodes, over the links that these nodes have opened. Each stream is one
+/// connection to a Unix socket of the node's daemon.
 public final class SwarmEngines implements NodeEngines {
     static final String KIND = "engine";
     private static final System.Logger LOG = System.getLogger(SwarmEngines.class.getName());
@@ -23,7 +23,9 @@ public final class SwarmEngines implements NodeEngines {
     private final SwarmNode swarm;
     private final Path localSocket;
 
-    /// @param localSocket socket on which this node's daemon answers requests about tasks
+    /// Creates a connector for the engines of all nodes, including this node.
+    ///
+    /// @param localSocket the socket on which this node's daemon serves requests about tasks
     public SwarmEngines(SwarmNode swarm, Path localSocket) {
         this.swarm = swarm;
         this.localSocket = localSocket;
@@ -36,7 +38,7 @@ public final class SwarmEngines implements NodeEngines {
                 : swarm.openStream(node, KIND, new byte[0]);
     }
 
-    /// Serves a manager: connects its stream to the socket until the engine closes the connection.
+    /// Relays a manager's stream to and from the local engine's socket, until the engine closes the connection.
     static void respond(Path socket, ByteStream stream) throws IOException, InterruptedException {
         try (SocketChannel engine = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
             var probes = new Keepalives(stream);
@@ -73,7 +75,8 @@ public final class SwarmEngines implements NodeEngines {
         }
     }
 
-    /// Empty messages to the manager. After its input has ended, only a failed message shows that it has left.
+    /// Sends empty messages to the manager. After the manager's input has ended, only a failed send reveals a
+    /// disconnect.
     private static final class Keepalives {
         private final ByteStream stream;
         private boolean isStopped;
@@ -82,7 +85,7 @@ public final class SwarmEngines implements NodeEngines {
             this.stream = stream;
         }
 
-        /// Returns after [#stop].
+        /// Sends an empty message every two seconds, until [#stop].
         synchronized void sendUntilStopped() throws IOException, InterruptedException {
             while (!isStopped) {
                 wait(PROBE_INTERVAL.toMillis());
@@ -98,7 +101,9 @@ public final class SwarmEngines implements NodeEngines {
         }
     }
 
-    /// @return false if the engine no longer reads, as after its answer
+    /// Writes request bytes to the engine.
+    ///
+    /// @return false if the engine no longer reads, for example after responding
     private static boolean tryWrite(SocketChannel engine, ByteBuffer bytes) {
         try {
             while (bytes.hasRemaining()) {

@@ -16,8 +16,12 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/// The files of this node's membership, in `DATA/swarm`.
+/// The files of this node's swarm membership in `DATA/swarm`: details, certificates, Raft log and pending
+/// operation.
 record SwarmFiles(Path directory, MembershipFile membershipFile, CertificateFiles certificates) {
+    /// A membership operation in progress, such as a join or leave, stored so that a restarted daemon can complete
+    /// or undo the operation.
+    ///
     /// @param settings the settings of `--force-new-cluster`
     /// @param otherHost the address of the host that has this node's identity
     record StoredIntent(Intent kind, InitSettings settings, String otherHost) {
@@ -37,21 +41,25 @@ record SwarmFiles(Path directory, MembershipFile membershipFile, CertificateFile
         return directory.resolve("raft");
     }
 
-    /// The log of a manager that `--force-new-cluster` has left out.
+    /// Returns the directory that archives this node's Raft log after another manager's `--force-new-cluster` has
+    /// excluded this node.
     Path previousLog() {
         return directory.resolve("raft-former");
     }
 
-    /// A damaged log that this manager has replaced with the others' state.
+    /// Returns the directory that archives a damaged Raft log, which this manager has replaced with the other
+    /// managers' state.
     Path damagedLog() {
         return directory.resolve("raft-damaged");
     }
 
+    /// Returns the directory to which Docker's swarm files are moved.
     Path dockerArchiveDirectory() {
         return directory.resolveSibling("swarm-of-docker");
     }
 
-    /// Docker 28.5 writes this file on managers and workers.
+    /// Returns whether the directory holds Docker's swarm files instead of Panal's. Docker 28.5 writes
+    /// `docker-state.json` on managers and workers.
     boolean belongToDocker() {
         return Files.exists(directory.resolve("docker-state.json")) && !Files.exists(membershipFile.path());
     }
@@ -79,14 +87,14 @@ record SwarmFiles(Path directory, MembershipFile membershipFile, CertificateFile
         }
     }
 
-    /// From here on, the node is in the swarm also after a restart.
+    /// Stores the credentials and the membership details, so that the node stays in the swarm after a restart.
     void save(Details details, Credentials credentials) throws IOException {
         certificates.save(credentials);
         membershipFile.save(details);
     }
 
-    /// Makes room for another log. One that is there is kept with its keys in `swarm-before-TIME`. The node's id
-    /// stays, so that a restore that fails can be repeated.
+    /// Clears the Raft log and the certificates for a new swarm. An existing log is kept with the keys in
+    /// `swarm-before-TIME`. The node's ID stays, so that a failed restore can be retried.
     void archiveLog() throws IOException {
         if (Consensus.exists(log())) {
             Path aside = Files.createDirectories(
@@ -102,7 +110,7 @@ record SwarmFiles(Path directory, MembershipFile membershipFile, CertificateFile
         certificates.remove();
     }
 
-    /// All but the intent.
+    /// Deletes all logs, the membership file and the certificates. Only the stored intent stays.
     void delete() throws IOException {
         for (Path log : List.of(log(), previousLog(), damagedLog())) {
             Consensus.erase(log);

@@ -29,11 +29,12 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/// `docker swarm init`: creates a swarm with this node as its only manager, or makes it the only one again.
+/// Implements `docker swarm init`: creates a swarm with this node as the only manager, or removes all other
+/// managers with `--force-new-cluster`.
 public final class SwarmInitialization {
     static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-    /// Opening a log may load a large snapshot.
+    /// The timeout of an init or restore request, which is long because opening a log may load a large snapshot.
     private static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(30);
 
     private static final System.Logger LOG = System.getLogger(SwarmInitialization.class.getName());
@@ -48,7 +49,8 @@ public final class SwarmInitialization {
         becomeSoleManager(() -> order.forceNewCluster() && membership.activeMembership().isPresent() ? beginForceNewCluster(order) : beginNewSwarm(order));
     }
 
-    /// Waits until a request has made this node the only manager.
+    /// Runs a request that makes this node the only manager, and waits until the node has received the first
+    /// orders.
     void becomeSoleManager(SwarmMembership.RequestStarter request) throws IOException, InterruptedException {
         if (!membership.request(request, REQUEST_TIMEOUT)) {
             throw new HttpRefusal(503, "the swarm is still starting: see docker info");
@@ -91,7 +93,8 @@ public final class SwarmInitialization {
         };
     }
 
-    /// Keeps all acknowledged changes that this node's log holds, or those of the log that it has put aside.
+    /// Validates and stores the intent of `--force-new-cluster`. The new cluster keeps all acknowledged changes in
+    /// this node's log, or in the archived previous log.
     private SwarmMembership.BlockingAction beginForceNewCluster(Swarm.Init order) throws IOException {
         if (order.settings().specifiesCa()) {
             throw new HttpRefusal(
@@ -121,7 +124,8 @@ public final class SwarmInitialization {
         return () -> {};
     }
 
-    /// Runs before the agent starts, so nothing else changes the swarm's or this node's record.
+    /// Records this node as the only manager, and applies the requested settings. Runs before the agent starts, so
+    /// nothing else changes the swarm's or this node's record.
     void completeForceNewCluster(InitSettings settings) throws IOException, InterruptedException {
         ActiveMembership node = membership.activeMembership().orElseThrow();
         ManagerRole alone = requireLeadership(node.manager().orElseThrow());
@@ -160,6 +164,7 @@ public final class SwarmInitialization {
         }
     }
 
+    /// Returns the node record with which this host enters the cluster state as the only manager.
     public static Node firstManagerNode(Details details, Node.Description description, Node.Availability availability) {
         return Node.create(
                         new Id<>(details.nodeId()), Node.Role.MANAGER, NodeAddresses.hostOf(details.advertiseAddress()))

@@ -26,7 +26,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// `docker swarm join`: gets a certificate with a token. A manager then gets its vote as a promoted node does.
+/// Implements `docker swarm join`: exchanges a join token for a certificate. A joining manager then becomes a Raft
+/// voter in the same way as a promoted node.
 record SwarmJoin(SwarmMembership membership, Swarm.Join order) {
     private static final System.Logger LOG = System.getLogger(SwarmJoin.class.getName());
     private static final String TIMEOUT_MESSAGE =
@@ -71,7 +72,8 @@ record SwarmJoin(SwarmMembership membership, Swarm.Join order) {
         return () -> enrol(details, key, new String(Codec.JSON.write(arrival), StandardCharsets.UTF_8));
     }
 
-    /// Asks each manager once. If none answers, the intent stays.
+    /// Requests a certificate from each manager once, and enters the swarm on the first success. If no manager
+    /// responds, the intent stays for a retry.
     private void enrol(Details details, KeyPair key, String arrival) throws IOException, InterruptedException {
         for (String remote : remotes()) {
             Optional<Credentials> credentials =
@@ -83,7 +85,7 @@ record SwarmJoin(SwarmMembership membership, Swarm.Join order) {
         }
     }
 
-    /// Whether the node is cut off from its swarm, and the token is one of that swarm.
+    /// Returns whether the node is cut off from the swarm, and the join token belongs to the same swarm.
     private boolean canRejoin(ActiveMembership node) {
         boolean isCutOff = node.contactState().session() != NodeFacts.Session.OPEN
                 || membership.host().health().conditions().stream()
@@ -144,7 +146,9 @@ record SwarmJoin(SwarmMembership membership, Swarm.Join order) {
         return JoinToken.parse(order.token()).orElseThrow(() -> new HttpRefusal(400, WRONG_TOKEN));
     }
 
-    /// @return empty if the manager has not decided
+    /// Returns the credentials in a manager's join response; empty if the manager has not decided.
+    ///
+    /// @throws HttpRefusal if the join was rejected, or if the port is closed
     private Optional<Credentials> credentialsFrom(String address, CertificateResult response) throws HttpRefusal {
         return switch (response) {
             case CertificateResult.Admitted(Credentials credentials) -> Optional.of(credentials);

@@ -14,7 +14,7 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Optional;
 
-/// `docker swarm leave`.
+/// Implements `docker swarm leave`: notifies the leader, and removes this node's membership and tasks.
 record SwarmLeave(SwarmMembership membership, boolean isForced) {
     private static final System.Logger LOG = System.getLogger(SwarmLeave.class.getName());
     private static final String LOCKED_MESSAGE =
@@ -24,7 +24,8 @@ record SwarmLeave(SwarmMembership membership, boolean isForced) {
     private static final Duration DEMOTION_TIMEOUT = Duration.ofSeconds(20);
     private static final Duration REMOVAL_TIMEOUT = Duration.ofMinutes(30);
 
-    /// Waits for a demotion that is under way, so that `node demote` and `swarm leave` can follow each other.
+    /// Leaves the swarm, and blocks until the tasks are removed. First waits for a demotion in progress, so that
+    /// `swarm leave` can directly follow `node demote`.
     void run() throws IOException, InterruptedException {
         Optional<ManagerRole> manager = membership.activeMembership().flatMap(ActiveMembership::manager);
         if (!isForced && manager.isPresent()) {

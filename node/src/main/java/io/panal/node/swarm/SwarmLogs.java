@@ -25,35 +25,43 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/// Reads tasks' logs, from this host or from the task's node.
+/// Reads the logs of tasks, from this host or over the link to the task's node.
 ///
-/// On a link a line is: stream (1 byte, 0 or 1), seconds (8), nanoseconds (4), text. A message is a pack:
-/// the byte 2, and then lines, each after its length (4).
-/// The reader first gets the byte 3 and the log's attributes, if it has any. The byte 4 and its task precede a
-/// kept log.
+/// On a link, a line consists of the stream (1 byte, 0 or 1), seconds (8 bytes), nanoseconds (4 bytes) and the
+/// text. The first byte of a message is the type:
+///
+/// - 2: a pack of lines, each line preceded by a length (4 bytes).
+/// - 3: the log's attributes, which are sent first if the log has any.
+/// - 4: the removed task whose retained log follows.
 public final class SwarmLogs implements TaskLogs {
     static final String KIND = "log";
     private static final System.Logger LOG = System.getLogger(SwarmLogs.class.getName());
     private static final int LINE_HEADER_BYTES = 1 + Long.BYTES + Integer.BYTES;
-    /// Longer lines are stored in parts of 16 KiB. Each task's reader holds a line while the client is slow.
+    /// Limits a log line on a link, because each task's reader holds a line while the client is slow. Long lines
+    /// are stored in parts of 16 KiB anyway.
     private static final int LINE_BYTES_MAX = 64 << 10;
     private static final byte LINES_MESSAGE = 2;
     private static final byte ATTRIBUTES_MESSAGE = 3;
     private static final byte TASK_MESSAGE = 4;
     private static final int PACK_BYTES = 1 + Integer.BYTES + LINE_BYTES_MAX;
     private static final String MALFORMED_LINE = "the node sent something that is no line of a log";
-    /// The last second of the year 9999.
+    /// The latest valid timestamp of a log line: the last second of the year 9999.
     private static final long EPOCH_SECOND_MAX = 253_402_300_799L;
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     private final SwarmNode swarm;
     private final Containers containers;
 
-    /// @param container id of the container whose log is read
-    /// @param takesPacks always true; a node of 0.2.0 reads it
-    /// @param kept asks for kept logs instead; a node of 0.2.0 finds no container, and sends nothing
+    /// A manager's request to read logs on a node.
+    ///
+    /// @param container the ID of the container whose log is read
+    /// @param takesPacks whether the manager accepts several lines in one message; always true, and read by nodes
+    ///     of 0.2.0
+    /// @param kept a query for the retained logs of removed tasks instead; a node of 0.2.0 finds no container, and
+    ///     sends nothing
     record Request(String container, LogQuery query, boolean takesPacks, Optional<KeptQuery> kept) {}
 
+    /// Creates a reader for the logs of tasks on this host and on other nodes.
     public SwarmLogs(SwarmNode swarm, Containers containers) {
         this.swarm = swarm;
         this.containers = containers;
@@ -88,7 +96,10 @@ public final class SwarmLogs implements TaskLogs {
         }
     }
 
-    /// A task has a container before it starts, and whoever follows its service wants its lines too.
+    /// Reads a container's log or retained logs on this host.
+    ///
+    /// With `follow`, waits until a created container starts: a task has a container before the start, and a
+    /// client that follows the service expects those lines too.
     private static void readLocal(Containers containers, Request request, LogReceiver receiver)
             throws IOException, InterruptedException {
         Optional<Container> container = containers.find(request.container());
@@ -146,7 +157,7 @@ public final class SwarmLogs implements TaskLogs {
         receiver.onLine(stream, time, line.slice());
     }
 
-    /// Serves a manager that reads a log of this host.
+    /// Streams a log of this host to the manager that has requested the log.
     static void respond(Containers containers, byte[] request, ByteStream stream)
             throws IOException, InterruptedException {
         Request requested = Codec.BINARY.read(request, Request.class);
@@ -179,7 +190,8 @@ public final class SwarmLogs implements TaskLogs {
         reader.interrupt();
     }
 
-    /// Collects lines until the log pauses, because a message costs far more than a line.
+    /// Sends log lines to a manager in batches, collected until the log pauses, because a message costs far more
+    /// than a line.
     static final class BatchingSender implements LogReceiver {
         private final ByteStream stream;
         private final ByteArrayOutputStream pack = new ByteArrayOutputStream();
@@ -214,7 +226,8 @@ public final class SwarmLogs implements TaskLogs {
             flushLines();
         }
 
-        /// Attributes that are longer than any line may be are left out, so that the lines still arrive.
+        /// Sends the log's attributes. Attributes above the line limit are omitted, so that the lines still
+        /// arrive.
         @Override
         public void onAttributes(String details) throws IOException {
             if (!details.isEmpty() && details.length() < LINE_BYTES_MAX) {

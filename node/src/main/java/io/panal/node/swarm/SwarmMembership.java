@@ -40,44 +40,57 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/// The one actor that changes this node's membership. It asks [NodeReconciler] for the next step at the start,
-/// after each step and event, and by a timer. Its steps block, so it has an executor instead of a mailbox.
+/// The single actor that changes this node's swarm membership.
+///
+/// The actor gets the next step from [NodeReconciler] at startup, after each step and event, and on a timer. The
+/// steps block, so the actor uses an executor instead of a mailbox.
 final class SwarmMembership implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(SwarmMembership.class.getName());
     private static final Duration WAITING_INTERVAL = Duration.ofMillis(500);
     private static final Duration SETTLED_INTERVAL = Duration.ofSeconds(10);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
+    /// The state of this node's swarm membership.
     sealed interface State {
+        /// The node is not part of any swarm.
         record Outside() implements State {}
 
+        /// The node has requested to join a swarm, and has no certificate yet.
         record Joining(Details details) implements State {}
 
+        /// The node is a manager whose keys stay encrypted until `docker swarm unlock`.
         record Locked(Details details) implements State {}
 
-        /// @param reason sentences for a user
+        /// The stored membership cannot be used, because the files are damaged, cloned or Docker's.
+        ///
+        /// @param reason the explanation for a user
         record Unusable(String reason) implements State {}
 
+        /// The node is an active member of a swarm.
         record Inside(ActiveMembership active) implements State {}
     }
 
-    /// What the actor has last observed and decided.
+    /// The facts that the membership's actor observed last, and the next step or wait derived from these facts.
     ///
-    /// @param problem a sentence for a user; empty if nothing holds the node up
+    /// @param problem a message for a user; empty if nothing blocks the node
     record Status(Optional<NodeFacts> facts, MembershipAction next, String problem) {
-        /// Whether the node has its role and its orders.
+        /// Returns whether the node has reached the desired role, and has received orders from the leader.
         boolean isSettled() {
             return next == Wait.NOTHING && facts.flatMap(NodeFacts::orders).isPresent();
         }
     }
 
-    /// Runs on the actor's thread.
+    /// A blocking action on the node's membership, which normally runs on the actor's thread.
     interface BlockingAction {
+        /// Performs the action; an `IOException` fails the user's request.
         void run() throws IOException, InterruptedException;
     }
 
-    /// @param entering the work for [Step#ENTER]. It has the request's secrets, which are not stored
-    /// @param outcome gets the first failure, or nothing when the intent is fulfilled
+    /// An init, join, leave or restore request whose caller is waiting.
+    ///
+    /// @param entering the action for [Step#ENTER], which holds the request's secrets, because secrets are not
+    ///     stored
+    /// @param outcome the queue that receives the first failure, or an empty value when the intent is fulfilled
     private record PendingRequest(BlockingAction entering, BlockingQueue<Optional<IOException>> outcome) {}
 
     private final SwarmNode.Host host;
@@ -85,6 +98,7 @@ final class SwarmMembership implements AutoCloseable {
     private final ScheduledExecutorService actor = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("membership").daemon().factory());
     private final Stopwatch uptime = Stopwatch.start();
+    /// The backoff of the steps that were attempted.
     private final StepBackoff pauses = new StepBackoff();
     private final ChangeSignal statusObserved = new ChangeSignal();
     private volatile State state = new State.Outside();
@@ -118,7 +132,8 @@ final class SwarmMembership implements AutoCloseable {
         return state instanceof State.Inside(ActiveMembership active) ? Optional.of(active) : Optional.empty();
     }
 
-    /// Runs work between two steps. It goes on if the caller is interrupted.
+    /// Runs an action on the actor's thread between two steps, and waits for the end. The action continues if the
+    /// caller is interrupted.
     void runOnActor(BlockingAction work) throws IOException, InterruptedException {
         try {
             actor.submit(() -> {
@@ -140,14 +155,16 @@ final class SwarmMembership implements AutoCloseable {
         }
     }
 
-    /// Checks a request and stores its intent; returns the work for [Step#ENTER].
+    /// The first phase of a membership request such as a join, which runs on the actor's thread.
     interface RequestStarter {
+        /// Validates the request and stores the intent. Returns the action for [Step#ENTER].
         BlockingAction begin() throws IOException, InterruptedException;
     }
 
-    /// Begins a request between two steps, and waits until its intent is fulfilled.
+    /// Starts a membership request between two steps, and waits until the intent is fulfilled. Cancels a pending
+    /// earlier request.
     ///
-    /// @return false if it goes on in the background
+    /// @return false on timeout, after which the request continues in the background
     boolean request(RequestStarter starter, Duration timeout) throws IOException, InterruptedException {
         var outcome = new LinkedBlockingQueue<Optional<IOException>>();
         runOnActor(() -> {
@@ -167,7 +184,9 @@ final class SwarmMembership implements AutoCloseable {
         request = Optional.empty();
     }
 
-    /// @return whether the actor has observed the condition in time
+    /// Waits until the actor has observed a status that satisfies a condition.
+    ///
+    /// @return false on timeout
     boolean await(Predicate<Status> condition, Duration timeout) throws InterruptedException {
         Deadline end = Deadline.after(timeout);
         long seen = statusObserved.count();
@@ -232,7 +251,7 @@ final class SwarmMembership implements AutoCloseable {
             case MembershipAction.Retry(Step step) -> pauses.lastingFailure(step, monotonicNow()).orElse("");
             case Wait wait -> MembershipInfo.describeProblem(wait, active.get(), files);
         };
-        // The leader knows these two itself.
+        // The leader detects these two problems without a report.
         active.get().report(next == Wait.LEADER || next == Wait.IDENTITY ? "" : problem);
         return new Status(facts, next, problem);
     }
@@ -241,6 +260,7 @@ final class SwarmMembership implements AutoCloseable {
         return Instant.EPOCH.plus(uptime.elapsed());
     }
 
+    /// Performs one step. A failure starts the step's backoff, and fails the pending request.
     private void attempt(Step step) throws IOException, InterruptedException {
         try (var _ = StallMonitor.begin("membership", "the attempt to " + step.description(), Duration.ofMinutes(1))) {
             perform(step);
@@ -289,13 +309,14 @@ final class SwarmMembership implements AutoCloseable {
         }
     }
 
-    /// This and the following methods run on the actor's thread.
+    /// Stores the membership operation in progress on disk. This method and the following methods run on the
+    /// actor's thread.
     void saveIntent(StoredIntent next) throws IOException {
         files.save(next);
         intent = next;
     }
 
-    /// A full disk must keep no node in its swarm.
+    /// Adopts an intent even if saving fails, because a full disk must not keep a node from leaving the swarm.
     void saveIntentBestEffort(StoredIntent next) {
         try {
             saveIntent(next);
@@ -305,7 +326,7 @@ final class SwarmMembership implements AutoCloseable {
         }
     }
 
-    /// Returns to what the files say, after a request has failed or a crash has lost it.
+    /// Clears the intent and reloads the stored membership, after a request has failed or was lost in a crash.
     private void abandonRequest() throws IOException {
         transitionTo(new State.Outside());
         if (intent.kind() != Intent.RESTORE && !Files.exists(files.membershipFile().path())) {
@@ -327,12 +348,13 @@ final class SwarmMembership implements AutoCloseable {
         }
     }
 
+    /// Takes a cloned host out of service, and removes the host's tasks.
     private void disableClone() throws IOException {
         transitionTo(new State.Unusable(MembershipInfo.clonedDiskMessage(intent.otherHost(), files)));
         host.cleanup().removeAll();
     }
 
-    /// Stops what runs, and reads the files. If they are unusable, changes none of them.
+    /// Stops the running roles, and loads the membership from disk. Unusable files are left unchanged.
     void load() {
         transitionTo(new State.Outside());
         try {
@@ -357,7 +379,7 @@ final class SwarmMembership implements AutoCloseable {
         }
     }
 
-    /// Creates the node's parts; starts and saves nothing.
+    /// Creates the components of an active membership and enters that state, without starting or saving anything.
     ActiveMembership open(Details details, Credentials credentials) throws IOException {
         var active = new ActiveMembership(host, files, new ActiveMembership.Saved(details, credentials), this::wake);
         transitionTo(new State.Inside(active));
@@ -386,7 +408,7 @@ final class SwarmMembership implements AutoCloseable {
         }
     }
 
-    /// The files stay for the next start.
+    /// Stops the actor and the node's roles. The membership files stay for the next start.
     @Override
     public void close() {
         actor.shutdownNow();

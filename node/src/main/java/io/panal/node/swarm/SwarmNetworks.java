@@ -10,19 +10,20 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 
-/// Examines and repairs other nodes' networks: one question and one answer over a link.
+/// Checks and repairs the networks of other nodes, with one request and one response over the node's link.
 public final class SwarmNetworks implements NodeNetworks {
     static final String KIND = "network";
 
     private final SwarmNode swarm;
 
-    /// The question to a node.
+    /// A manager's request that a node check the kernel's network state.
     ///
-    /// @param mending whether the node repairs the differences it finds
+    /// @param mending whether the node repairs the differences
     private record CheckRequest(boolean mending) {}
 
-    /// @param error why the networks could not be compared; empty if they were. A broken stream could not carry
-    ///   a reason
+    /// A node's response to a network check.
+    ///
+    /// @param error the reason why the check failed; empty on success. A broken stream could not carry a reason
     record Response(NetworkHealth health, String error) {
         Response {
             Objects.requireNonNull(health, "a response needs a result");
@@ -30,6 +31,7 @@ public final class SwarmNetworks implements NodeNetworks {
         }
     }
 
+    /// Creates a client that reaches other nodes through this manager's links.
     public SwarmNetworks(SwarmNode swarm) {
         this.swarm = swarm;
     }
@@ -49,7 +51,7 @@ public final class SwarmNetworks implements NodeNetworks {
         }
     }
 
-    /// Serves a manager.
+    /// Runs the network check that a manager has requested, and sends the result.
     static void respond(Dataplane dataplane, byte[] request, ByteStream stream)
             throws IOException, InterruptedException {
         CheckRequest question = Codec.BINARY.read(request, CheckRequest.class);

@@ -45,14 +45,16 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// This node in the swarm: joins, leaves, and serves as worker or manager.
+/// The entry point to this node's swarm membership: joins and leaves a swarm, and runs the worker and manager
+/// roles.
 public final class SwarmNode implements Swarm, AutoCloseable {
     private static final System.Logger LOG = System.getLogger(SwarmNode.class.getName());
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(2);
-    /// For the other nodes to stop sending new connections to this one's tasks.
+    /// The time at shutdown for other nodes to stop sending new connections to this node's tasks.
     private static final Duration WITHDRAWAL_DELAY = Duration.ofSeconds(1);
     private static final Duration RESTART_TIMEOUT = Duration.ofSeconds(1);
-    /// A node with fenced tasks waits for an election too: if its stop stays unknown, a failover discards writes.
+    /// The timeout for announcing the stop of a node with fenced tasks. Long enough for an election, because a
+    /// failover after an unannounced stop discards writes.
     private static final Duration FENCED_STOP_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
@@ -62,17 +64,17 @@ public final class SwarmNode implements Swarm, AutoCloseable {
     private final SwarmMembership membership;
     private final CountDownLatch restored = new CountDownLatch(1);
 
-    /// What the host provides for the node's membership.
+    /// The host's services that the node's membership depends on.
     ///
-    /// @param data the daemon's own directory
-    /// @param options reads the daemon's present settings
-    /// @param work creates the part that runs tasks; it reports to the given consumer
-    /// @param streams answers managers' streams to this node
-    /// @param attachments attachments of this host's own containers to the swarm's networks
-    /// @param images images that nodes fetch from each other
-    /// @param listeners opens the manager's port in the firewall
-    /// @param cleanup removes everything of the swarm from this host after the node left it
-    /// @param onFatalError ends the process
+    /// @param data the daemon's data directory
+    /// @param options the source of the daemon's current settings
+    /// @param work the factory of the task executor, which reports to the given consumer
+    /// @param streams the handler of streams that managers open to this node
+    /// @param attachments the attachments of standalone containers to swarm networks
+    /// @param images the image sharing between nodes
+    /// @param listeners the firewall registry that opens the manager's port
+    /// @param cleanup the removal of all swarm resources from this host, after the node has left
+    /// @param onFatalError the callback that terminates the process
     public record Host(
             Path data,
             Path run,
@@ -88,19 +90,21 @@ public final class SwarmNode implements Swarm, AutoCloseable {
             Cleanup cleanup,
             Consumer<String> onFatalError) {}
 
-    /// Removes from the host what belonged to the former swarm; safe to repeat.
+    /// Cleans up the host after the node has left a swarm.
     @FunctionalInterface
     public interface Cleanup {
+        /// Removes everything from the host that belonged to the previous swarm. Idempotent.
         void removeAll() throws IOException;
     }
 
+    /// Creates a node that is outside any swarm until the stored membership is restored.
     public SwarmNode(Host host) {
         membership = new SwarmMembership(host);
     }
 
-    /// Restores the membership of before a restart, if there was one.
+    /// Resumes the stored swarm membership, if any, when the daemon starts.
     ///
-    /// The socket already answers by then; requests that need the swarm wait until this has ended.
+    /// The API socket is already open by then; requests that need the swarm wait until this method has returned.
     public void restore() throws IOException {
         try {
             membership.runOnActor(membership::load);
@@ -113,14 +117,15 @@ public final class SwarmNode implements Swarm, AutoCloseable {
         }
     }
 
-    /// Waits until the log is open and the agent runs.
+    /// Waits at most 20 s until the Raft log is open and the agent is running.
     private void awaitStart() throws InterruptedException {
         boolean _ = membership.await(
                 status -> !(status.next() instanceof MembershipAction.Step) && status.next() != MembershipAction.Wait.IDENTITY,
                 RESTORE_TIMEOUT);
     }
 
-    /// Tells the managers about changed settings.
+    /// Rebuilds the node's description after the daemon's settings have changed, so that the managers receive the
+    /// change.
     public void updateDescription() throws IOException {
         runWhenRestored(() -> membership.runOnActor(() -> {
             if (membership.activeMembership().isPresent()) {
@@ -168,32 +173,34 @@ public final class SwarmNode implements Swarm, AutoCloseable {
         return problem().or(() -> MembershipInfo.describeRoleChange(membership.status()));
     }
 
-    /// As [#waitReason], without a change that goes as it should.
+    /// Returns the message of a problem that keeps this node from the desired role or from the leader. Unlike
+    /// [#waitReason], ignores a role change that is progressing normally.
     public Optional<String> problem() {
         return Optional.of(membership.status().problem()).filter(text -> !text.isEmpty());
     }
 
-    /// The state of this node's session with the leader.
+    /// Returns the state of this node's session with the leader.
     public NodeFacts.Session session() {
         NodeFacts.Session without = restored.getCount() > 0 ? NodeFacts.Session.SEEKING : NodeFacts.Session.STOPPED;
         return membership.activeMembership().map(active -> active.contactState().session()).orElse(without);
     }
 
-    /// Tells the leader if this host's conditions have changed.
+    /// Sends this host's health conditions to the leader, if the conditions have changed.
     public void reportConditions() {
         membership.activeMembership().ifPresent(now -> now.agent().report());
     }
 
-    /// @return empty on a worker and outside a swarm
+    /// Returns this node's manager role; empty on a worker and outside a swarm.
     public Optional<ManagerRole> manager() {
         return membership.activeMembership().flatMap(ActiveMembership::manager);
     }
 
+    /// Returns this node's ID; empty unless the node is an active member of a swarm.
     public Optional<Id<Node>> nodeId() {
         return membership.activeMembership().map(ActiveMembership::nodeId);
     }
 
-    /// Handles an event of a container of this host.
+    /// Passes an event of a local container to the task executor. Does nothing outside a swarm.
     public void handleEvent(ContainerEvent event) {
         membership.activeMembership().ifPresent(now -> now.agent().work().handleEvent(event));
     }
@@ -285,8 +292,8 @@ public final class SwarmNode implements Swarm, AutoCloseable {
         LOG.log(INFO, "swarm unlocked");
     }
 
-    /// Tells the swarm that this host shuts down with its containers, so that it replaces the tasks without
-    /// waiting for a timeout.
+    /// Notifies the leader that this host is shutting down with all containers, so that the tasks are replaced
+    /// without waiting for a timeout. A leader also transfers the leadership.
     public void announceShutdown() {
         membership.activeMembership().filter(now -> !isSoleManager(now)).ifPresent(now -> {
             try {
@@ -306,9 +313,9 @@ public final class SwarmNode implements Swarm, AutoCloseable {
         });
     }
 
-    /// Tells the swarm that the daemon restarts, as for an upgrade, and that its containers continue to run.
+    /// Notifies the leader that the daemon is restarting, as for an upgrade, and that the containers keep running.
     ///
-    /// @param isFailure whether the daemon cannot continue; its fenced tasks then get no extended lease
+    /// @param isFailure whether the daemon cannot continue; fenced tasks then get no extended lease
     public void announceRestart(boolean isFailure) {
         membership.activeMembership().filter(now -> !isSoleManager(now)).ifPresent(now -> {
             TaskFences fences = now.agent().work().fences();
@@ -328,7 +335,8 @@ public final class SwarmNode implements Swarm, AutoCloseable {
         });
     }
 
-    /// No other node could take the tasks: they would be replaced when this node returns.
+    /// Returns whether this node is the only manager. A stop is not announced then: no other node could take the
+    /// tasks, which would be replaced when this node returns.
     private static boolean isSoleManager(ActiveMembership now) {
         return now.manager()
                 .filter(manager -> manager.haltReason().isEmpty()

@@ -16,9 +16,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/// Finds out, before a node enters a swarm, whether other programs have the ports that it will need.
+/// Checks, before a node enters a swarm, that no other program uses the ports that the swarm needs.
 final class SwarmPorts {
-    /// A request to join must be small.
+    /// Limits the used UDP ports in a join request, which must be small.
     private static final int REPORTED_PORTS_MAX = 50;
 
     private final SwarmNode.Host host;
@@ -27,10 +27,11 @@ final class SwarmPorts {
         this.host = host;
     }
 
-    /// Checks the managers' port also for a worker, because it cannot choose another one when it is promoted.
+    /// Verifies that the manager, transfer and data path ports are free. The manager port is checked for a worker
+    /// too, because the port cannot be changed at a promotion.
     ///
-    /// @param dataPathPort empty if it is not known yet
-    /// @throws HttpRefusal that names each port in use, its program, and the option that chooses another
+    /// @param dataPathPort the UDP port of overlays; empty if not known yet
+    /// @throws HttpRefusal that names each port in use, the owning program, and the option for another port
     void requireFree(MembershipFile.Details details, Optional<Integer> dataPathPort) throws IOException {
         List<String> taken = new ArrayList<>();
         NodeAddresses.HostPort listen = NodeAddresses.split(details.listenAddress(), NodeAddresses.MANAGER_PORT);
@@ -59,7 +60,8 @@ final class SwarmPorts {
         }
     }
 
-    /// Checks another address for a manager that may still listen at its former one.
+    /// Verifies that a manager can bind a new listen address, while possibly still listening at the previous
+    /// address.
     static void requireUsable(String address, String previous) throws HttpRefusal {
         NodeAddresses.HostPort next = NodeAddresses.split(address, NodeAddresses.MANAGER_PORT);
         try (ServerSocket probe = new ServerSocket()) {
@@ -69,7 +71,8 @@ final class SwarmPorts {
         }
     }
 
-    /// Other failures show when the port is opened.
+    /// Returns whether binding a TCP address fails with "address in use". Other failures surface later, when the
+    /// port is opened.
     private static boolean isInUse(InetSocketAddress address) {
         try (ServerSocket probe = new ServerSocket()) {
             probe.bind(address);
@@ -79,7 +82,7 @@ final class SwarmPorts {
         }
     }
 
-    /// The UDP ports in use, for the managers to compare with their data path port. Tunnels come first.
+    /// Returns the UDP ports in use, tunnels first, which the managers compare with the swarm's data path port.
     List<Node.UsedPort> usedUdpPorts() throws IOException {
         if (hasOverlays()) {
             return List.of();
@@ -91,8 +94,8 @@ final class SwarmPorts {
                 .toList();
     }
 
-    /// Whether overlays of an earlier swarm remain, as after the loss of the data root. Their socket cannot be told
-    /// from another program's, and the next orders remove them.
+    /// Returns whether overlay networks of an earlier swarm remain, as after the loss of the data root. The
+    /// overlays' socket is indistinguishable from another program's, and the next orders remove the overlays.
     private boolean hasOverlays() throws IOException {
         Path overlays = Dataplane.Environment.overlaysIn(host.run());
         return Files.isDirectory(overlays) && !Directories.isEmpty(overlays);

@@ -11,13 +11,16 @@ import io.panal.proxy.keepalived.AddressProbe;
 import java.io.IOException;
 import java.util.Optional;
 
-/// Asks nodes about their proxies for routes: one question and one answer over a link.
+/// Queries the nodes' HTTP proxies for routes, with one request and one response over the node's link.
 ///
 /// @param local this node's proxy
 public record SwarmProxies(SwarmNode swarm, HttpsProxy local) implements NodeProxies {
     static final String KIND = "proxy";
     static final String ADDRESS_PROBE_KIND = "address";
 
+    /// A manager's request for the status of a node's proxy.
+    ///
+    /// @param requests the number of access log lines to include
     private record ReportRequest(int requests) {}
 
     @Override
@@ -42,7 +45,7 @@ public record SwarmProxies(SwarmNode swarm, HttpsProxy local) implements NodePro
         }
     }
 
-    /// Serves a manager.
+    /// Sends the status of this node's proxy to the requesting manager.
     static void respond(HttpsProxy proxy, byte[] request, ByteStream stream) throws IOException, InterruptedException {
         stream.send(Codec.BINARY.write(
                 report(proxy, Codec.BINARY.read(request, ReportRequest.class).requests())));

@@ -22,10 +22,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// `panal swarm restore`: makes this node the only manager of a swarm with a saved state.
+/// Implements `panal swarm restore`: makes this node the only manager of a swarm with a saved state.
 ///
-/// A node of that swarm keeps its id, and with it its tasks and volumes. Any other host becomes a new node, because it
-/// has none of a former manager's data.
+/// A node of that swarm keeps the node ID, and thereby the tasks and volumes. Any other host becomes a new node,
+/// because the host has no data of a previous manager.
 record SwarmRestoration(SwarmMembership membership, View saved) {
     SwarmMembership.BlockingAction begin(Swarm.Addresses addresses, boolean isForced) throws IOException {
         Cluster cluster = saved.cluster().orElseThrow();
@@ -47,8 +47,11 @@ record SwarmRestoration(SwarmMembership membership, View saved) {
         return () -> writeLog(details.withManagerRole(true), credentials);
     }
 
-    /// The log's generation is the time in seconds, which is above that of any log of this swarm, even of one that
-    /// was recreated after the backup. A former manager that returns therefore becomes a worker.
+    /// Creates a new Raft log with the saved state, and restarts the membership from that log.
+    ///
+    /// The log's generation is the current time in seconds, which exceeds the generation of every log of this
+    /// swarm, even of a log recreated after the backup. A previous manager that returns therefore becomes a
+    /// worker.
     private void writeLog(Details details, Credentials credentials) throws IOException, InterruptedException {
         membership.transitionTo(new SwarmMembership.State.Outside());
         membership.files().archiveLog();
@@ -70,7 +73,9 @@ record SwarmRestoration(SwarmMembership membership, View saved) {
         membership.load();
     }
 
-    /// This node's membership in the saved swarm; empty if it is in none.
+    /// Returns this node's membership in the saved swarm; empty if the node is in no swarm.
+    ///
+    /// @throws HttpRefusal if the node is in another swarm, or in the same swarm without `--force`
     private Optional<Details> existingMembership(Cluster cluster, boolean isForced) throws HttpRefusal {
         Optional<Details> stored = membership.files().tryLoadDetails();
         if (stored.isEmpty()) {
@@ -86,8 +91,10 @@ record SwarmRestoration(SwarmMembership membership, View saved) {
         return stored;
     }
 
-    /// The saved state with this node; no other is ready before it has connected. The moves and restores that were
-    /// under way end: they may have ended since, and a restore would replace the volume's newer data once more.
+    /// Returns the saved state with this node added, and with no other node ready before reconnecting.
+    ///
+    /// Volume moves and restores that were in progress are cancelled: these operations may have finished since the
+    /// backup, and a repeated restore would replace the volume's newer data.
     private View prepareRestoredState(Node self) {
         Instant now = Instant.now();
         List<Change> changes = new ArrayList<>();

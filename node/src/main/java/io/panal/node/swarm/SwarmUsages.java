@@ -9,7 +9,7 @@ import io.panal.node.usage.UsageRecorder;
 import io.panal.node.usage.UsageReport;
 import java.io.IOException;
 
-/// Asks nodes for their use of processor and memory: one question and one answer over a link.
+/// Queries nodes for CPU and memory usage, with one request and one response over the node's link.
 public record SwarmUsages(SwarmNode swarm, UsageRecorder local) implements NodeUsages {
     static final String KIND = "usage";
 
@@ -26,7 +26,7 @@ public record SwarmUsages(SwarmNode swarm, UsageRecorder local) implements NodeU
         }
     }
 
-    /// Serves a manager.
+    /// Sends this node's usage history to the requesting manager.
     static void respond(UsageRecorder recorder, byte[] request, ByteStream stream)
             throws IOException, InterruptedException {
         stream.send(Codec.BINARY.write(recorder.report(Codec.BINARY.read(request, UsageReport.Selector.class))));

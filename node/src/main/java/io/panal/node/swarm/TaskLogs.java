@@ -8,21 +8,22 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 
-/// Reads tasks' logs, on whichever node they run.
+/// Reads the logs of tasks on any node of the swarm.
 public interface TaskLogs {
-    /// The buffers of one task's reader, which a slow client keeps in memory.
+    /// The buffer memory of one task's log reader, which a slow client keeps occupied.
     int READER_BYTES = 128 << 10;
-    /// How long a reader waits for that memory.
+    /// The longest time that a log reader waits for [#READER_BYTES] of memory.
     Duration MEMORY_TIMEOUT = Duration.ofSeconds(30);
 
-    /// Reads one task's log from its node, oldest line first; with `follow`, until the task's container has ended.
+    /// Reads one task's log from the task's node, oldest line first; with `follow`, until the container has
+    /// exited.
     ///
-    /// Blocks; interrupt the thread to cancel it. A task without a container has an empty log.
+    /// Blocks; interrupt the thread to cancel. A task without a container has an empty log.
     ///
-    /// @throws IOException if the node cannot be reached, or if the receiver fails
+    /// @throws IOException if the node is unreachable, or if the receiver fails
     void read(Task task, LogQuery query, LogReceiver receiver) throws IOException, InterruptedException;
 
-    /// Finds the logs of removed tasks; empty unless this node is a manager.
+    /// Returns the search over the retained logs of removed tasks; empty unless this node is a manager.
     default Optional<LogSearch> keptLogSearch() {
         return Optional.empty();
     }

@@ -42,7 +42,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
-/// The worker role of this node: its agent, the work on the host, and the link to the leader.
+/// Runs this node as a worker: the agent, the execution of tasks on the host, and the session with the leader.
 public final class WorkerRole implements NodeServices, AutoCloseable {
     private static final System.Logger LOG = System.getLogger(WorkerRole.class.getName());
     private static final Duration INITIAL_HEARTBEAT_PERIOD = Duration.ofSeconds(5);
@@ -58,33 +58,41 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
     private final NodeLink link;
     private final CountDownLatch departureConfirmed = new CountDownLatch(1);
     private final Outbox outgoing = new Outbox(() -> reconnect("the leader does not read this node's messages"));
-    /// Sends heartbeats and requests for leases too, so it must not wait for a carrier behind the work for tasks.
+    /// The thread that sends the outbox to the leader. A platform thread, because heartbeats and lease requests
+    /// must not wait for a carrier thread behind the work for tasks.
     private final Thread sender = LastingThreads.platform("agent-sender").unstarted(this::sendMessages);
     private final ScheduledExecutorService heartbeats = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("heartbeats").daemon().factory());
-    /// Orders last received on the open session; messages come one after the other.
+    /// The orders (desired state) last received in the open session. Messages are handled one at a time.
     private LastOrders lastOrders = new LastOrders();
 
     private String manager = "";
 
-    /// What this node has to say about itself, and what it has said in the open session.
+    /// The node's current description and report, with which the next session begins.
     private Upward.Hello hello;
 
+    /// The description and report last sent in the open session.
     private Upward.Hello sentHello;
-    /// Why this node goes. Each new session repeats it, because it may have been said between two.
+    /// The announcement that this node is leaving or stopping. Each new session repeats the announcement, which
+    /// may have been queued between two sessions.
     private volatile Optional<Upward> departureNotice = Optional.empty();
 
     private volatile Duration heartbeatPeriod = INITIAL_HEARTBEAT_PERIOD;
     private volatile ScheduledFuture<?> nextHeartbeat = heartbeats.schedule(() -> {}, 0, TimeUnit.NANOSECONDS);
 
-    /// Answers a stream that a manager opens to this node.
+    /// Handles the streams that managers open to this node.
     @FunctionalInterface
     public interface StreamHandler {
+        /// Serves one stream from a manager, and returns when done.
+        ///
+        /// @param kind the type of the request, such as `log`
         void onStreamOpened(String kind, byte[] request, ByteStream stream) throws IOException, InterruptedException;
     }
 
-    /// @param managers presently known managers, host:port
-    /// @param dialAddress gives the address at which this node dials a manager
+    /// The settings with which a worker connects to the managers.
+    ///
+    /// @param managers the source of the currently known managers, as `host:port`
+    /// @param dialAddress the mapping from a manager's advertised address to the address to dial
     record Connection(
             Identity identity,
             LeaderContact contact,
@@ -109,7 +117,8 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
         this.link = new NodeLink(identity, connection.managers(), connection.dialAddress(), this);
     }
 
-    /// Finds what already runs on the host, then connects to a manager.
+    /// Reports the containers that already run on the host to the agent, starts the worker's threads, and connects
+    /// to a manager.
     void start() throws IOException {
         work.reportExistingTasks();
         attachments.onSwarmJoined(new SwarmAttachments.Leader() {
@@ -136,7 +145,7 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
         link.start();
     }
 
-    /// Connects again, because another manager may lead now.
+    /// Retries the connection to the managers, because the leader may have changed.
     void connectAgain() {
         link.skipBackoff();
     }
@@ -153,7 +162,8 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
         return hello;
     }
 
-    /// Tells the leader what has changed. Only a report can change within a session.
+    /// Updates the node's description and report, and sends any change to the leader. Only the report can change
+    /// within a session; other changes cause a reconnect.
     synchronized void updateHello(Upward.Hello base) {
         var next = new Upward.Hello(
                 base.description(),
@@ -176,10 +186,12 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
         sentHello = next;
     }
 
+    /// Sends the node's current health conditions and check results to the leader, if changed.
     synchronized void report() {
         updateHello(hello);
     }
 
+    /// Returns the component that runs this node's tasks.
     public TaskExecutor work() {
         return work;
     }
@@ -276,7 +288,8 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
                 TimeUnit.MILLISECONDS);
     }
 
-    /// Messages are dropped while no session is open: each new session begins with the full state.
+    /// Sends queued messages to the leader until interrupted. Messages are dropped while no session is open,
+    /// because each new session begins with the full state.
     private void sendMessages() {
         try {
             while (true) {
@@ -301,16 +314,16 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
         }
     }
 
-    /// Says why this node goes.
+    /// Notifies the leader that this node is leaving, shutting down or restarting.
     ///
-    /// @return whether the leader has confirmed it in time
+    /// @return whether the leader has confirmed in time
     boolean announceDeparture(Upward notice, Duration timeout) throws InterruptedException {
         departureNotice = Optional.of(notice);
         outgoing.add(notice);
         return departureConfirmed.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    /// Containers on the host continue to run.
+    /// Stops the agent and closes the session. The containers on the host keep running.
     @Override
     public void close() {
         attachments.onSwarmLeft();

@@ -34,12 +34,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/// Tells the leader the load of the services that scale, and the routes' requests. Without either, it does
-/// nothing.
+/// Periodically reports to the leader the load of autoscaled services, and the requests of routes. Stays idle
+/// while there is neither.
 public final class LoadReporter implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(LoadReporter.class.getName());
 
-    /// A program's start takes processor time that is no load. If it counted, each new task would ask for more.
+    /// The time after a task's start during which CPU usage is capped at the scaling target. Startup CPU time is
+    /// not load, and would make each new task trigger more tasks.
     private static final Duration WARM_UP = Duration.ofSeconds(10);
 
     private final Containers containers;
@@ -50,30 +51,36 @@ public final class LoadReporter implements AutoCloseable {
     private volatile MeasurementPlan desired = new MeasurementPlan(Set.of(), Map.of(), Duration.ZERO);
     private volatile Optional<Thread> thread = Optional.empty();
 
-    /// The readings, by container.
+    /// The previous CPU readings, by container ID.
     private Map<String, Reading> readings = Map.of();
 
-    /// @param counted the services with ready tasks whose requests count
-    /// @param targets the cores for each task of those that scale by them, and have a task here
+    /// The services whose load this node must measure, and the reporting interval.
+    ///
+    /// @param counted the services with ready tasks whose requests are counted
+    /// @param targets the target cores per task, for the services that scale by CPU and have a task on this node
     private record MeasurementPlan(Set<Id<Service>> counted, Map<Id<Service>, Double> targets, Duration period) {
         boolean isEmpty() {
             return counted.isEmpty() && targets.isEmpty();
         }
     }
 
+    /// A container's total CPU time at an uptime, with the average cores used since the previous reading.
     private record Reading(long cpuNanos, Duration at, double cores) {}
 
+    /// Creates a reporter, which is idle until [#start].
     public LoadReporter(Containers containers, RequestCounter requests) {
         this.containers = containers;
         this.requests = requests;
     }
 
+    /// Starts the thread that measures the load, and passes each report to `leader`.
     public void start(Consumer<LoadReport> leader) {
         requests.onWaiting(wakeUps::release);
         requests.traffic().onReportReady(wakeUps::release);
         thread = Optional.of(LastingThreads.virtual("load").start(() -> run(leader)));
     }
 
+    /// Selects the services to measure and the reporting interval from the leader's new orders.
     public void onOrders(Assignments orders) {
         Set<Id<Service>> counted = orders.network().overlays().stream()
                 .filter(NetworkOrders.Overlay::ingress)
@@ -125,6 +132,7 @@ public final class LoadReporter implements AutoCloseable {
         }
     }
 
+    /// Returns the IDs of the counted services that have a running task with files in an anonymous volume.
     private List<String> servicesWithAnonymousFiles(Set<Id<Service>> counted) {
         return containers.list().stream()
                 .filter(container -> container.state().isRunning())
@@ -177,7 +185,8 @@ public final class LoadReporter implements AutoCloseable {
         return totals;
     }
 
-    /// Empty if it has just ended. A moment is too short for a measurement, so the former one holds then.
+    /// Measures a container's CPU usage; empty if the container has just exited. Returns the previous reading if
+    /// less than 500 ms have passed, which is too short to measure.
     private Optional<Reading> read(Container container) {
         try {
             var now = new Reading(meter.measure(containers.cgroup(container)).cpuNanos(), uptime.elapsed(), 0);

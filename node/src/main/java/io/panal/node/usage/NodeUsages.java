@@ -4,9 +4,11 @@ import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import java.io.IOException;
 
-/// Lets a manager ask the swarm's nodes what they have measured.
+/// Fetches the CPU and memory measurements of the swarm's nodes, for a manager.
 @FunctionalInterface
 public interface NodeUsages {
-    /// @throws IOException if the node does not answer, or its version does not measure
+    /// Returns a node's usage history for a service, a stack or the whole host.
+    ///
+    /// @throws IOException if the node does not respond, or runs a version without measurements
     UsageReport fetchReport(Id<Node> node, UsageReport.Selector question) throws IOException, InterruptedException;
 }

@@ -28,10 +28,10 @@ import java.util.stream.Collectors;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/// A manager's answers about the use of processor and memory.
+/// Aggregates the nodes' CPU and memory usage on a manager, for charts.
 ///
-/// It keeps each answer for a while, and the longer the more nodes it has asked: so neither the number of nodes nor
-/// that of clients decides what a chart costs.
+/// Each response is cached, for longer the more nodes were queried, so that the cost of a chart depends on neither
+/// the number of nodes nor the number of clients.
 public final class SwarmUsage {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final Duration TIMEOUT_PER_NODE = Duration.ofMillis(5);
@@ -39,26 +39,32 @@ public final class SwarmUsage {
     private static final Duration CACHE_TTL_PER_NODE = Duration.ofMillis(250);
     private static final int CACHE_ENTRIES_MAX = 32;
 
-    /// In a larger swarm, only nodes with a listed task are asked about a service.
+    /// The swarm size up to which all nodes are queried about a service. In a larger swarm, only nodes with a
+    /// listed task are queried.
     private static final int QUERY_ALL_NODES_MAX = 50;
 
     private final NodeUsages usages;
     private final SequencedMap<Subject, CachedResponse> cache = new LinkedHashMap<>();
 
-    /// @param node empty for all nodes
+    /// Selects the nodes and the services whose usage is requested.
+    ///
+    /// @param node the single node to query; empty for all nodes
     public record Subject(Optional<Id<Node>> node, Selector question) {}
 
+    /// A cached JSON response with an expiry, and the lock for refreshing the response.
     private static final class CachedResponse {
         final ReentrantLock refreshLock = new ReentrantLock();
         byte[] json = new byte[0];
         long untilNanos = System.nanoTime();
     }
 
+    /// Creates an aggregator that queries the nodes through `usages`.
     public SwarmUsage(NodeUsages usages) {
         this.usages = usages;
     }
 
-    /// @return JSON, as docs/reference/dashboard.md describes it
+    /// Returns the usage of the last hour as JSON, in the format of docs/reference/dashboard.md. Queries the nodes
+    /// unless a recent response is cached.
     public byte[] usageJson(View state, Subject subject) throws InterruptedException {
         CachedResponse response = cacheEntry(subject);
         try (var _ = HeldLock.lockInterruptibly(response.refreshLock)) {
@@ -145,7 +151,8 @@ public final class SwarmUsage {
         }
     }
 
-    /// The limits of all tasks that nodes should run; zero if one of them has none.
+    /// Returns the total CPU or memory limit of the services' live, assigned tasks; 0 if any such task is
+    /// unlimited.
     private static long totalLimit(View state, List<Service> services, ToLongFunction<TaskSpec.Limit> amount) {
         long total = 0;
         for (Service service : services) {

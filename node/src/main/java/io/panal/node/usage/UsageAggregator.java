@@ -16,18 +16,21 @@ import java.util.Set;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Adds up the nodes' reports as they arrive, so that a manager never holds them all.
+/// Adds up the nodes' usage reports on arrival, so that a manager never holds all reports at once.
 final class UsageAggregator {
     private final long[] cpu = new long[STEPS];
     private final long[] memory = new long[STEPS];
     private final int[] reportingNodeCounts = new int[STEPS];
     private final Map<String, Amount> nodes = new HashMap<>();
     private final Map<String, Amount> services = new HashMap<>();
+    /// The nodes without a report, each with the reason.
     private final Map<Node, String> missingNodes = new LinkedHashMap<>();
     private final Map<String, long[]> pressure = new HashMap<>();
     private final Set<String> knownServiceIds;
 
-    /// @param knownServiceIds ids of services; a node cannot add others
+    /// Creates an aggregate in which every queried node is still missing.
+    ///
+    /// @param knownServiceIds the IDs of the services to include; a node cannot add other services
     UsageAggregator(List<Node> queriedNodes, Set<String> knownServiceIds) {
         this.knownServiceIds = knownServiceIds;
         queriedNodes.forEach(node -> missingNodes.put(node, "it did not respond in time"));
@@ -65,7 +68,8 @@ final class UsageAggregator {
         missingNodes.put(node, Printable.line(reason, 200));
     }
 
-    /// Writes cores and bytes, the oldest first, with null where no node has measured.
+    /// Writes the totals to a JSON response, in cores and bytes, oldest sample first, with null where no node has
+    /// measured.
     synchronized void writeTo(ObjectNode response) {
         ArrayNode cores = response.putArray("Cpu");
         ArrayNode bytes = response.putArray("Memory");

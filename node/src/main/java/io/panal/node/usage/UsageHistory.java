@@ -14,12 +14,13 @@ import java.util.Map;
 import java.util.SequencedMap;
 import java.util.stream.LongStream;
 
-/// The last hour of one node: a ring for the host, and one of 2 KB for each service that ran here.
+/// Stores one node's CPU and memory usage of the last hour: a ring buffer for the host, and a ring buffer of 2 KB
+/// for each service that ran here.
 final class UsageHistory {
-    /// Beyond this, the services that have not run for the longest time are forgotten.
+    /// Limits the services with a history. Beyond the limit, the services that ran least recently are evicted.
     static final int SERVICES_MAX = 2000;
 
-    /// Which step each place of the rings holds.
+    /// The number of the sampling step that each slot of the ring buffers holds.
     private final long[] steps = new long[STEPS];
 
     private final Ring host = new Ring();
@@ -27,10 +28,13 @@ final class UsageHistory {
     private final Map<String, long[]> pressure = new HashMap<>();
     private long newest = Long.MIN_VALUE;
 
-    /// @param service its id
-    /// @param stack empty if it has none
+    /// Identifies the service to which measured usage is attributed.
+    ///
+    /// @param service the service's ID
+    /// @param stack the service's stack; empty without a stack
     record Owner(String service, String stack) {}
 
+    /// A ring buffer with an hour of CPU and memory samples.
     private static final class Ring {
         final float[] cpu = new float[STEPS];
         final float[] memory = new float[STEPS];
@@ -70,7 +74,9 @@ final class UsageHistory {
         pressure.computeIfAbsent(resource, _ -> new long[STEPS])[slotOf(step)] = percent;
     }
 
-    /// @param now the present step, whose measurement may still be under way
+    /// Returns the history of the host, or the total history of the selected services, newest sample first.
+    ///
+    /// @param now the current sampling step, whose measurement may still be in progress
     synchronized UsageReport report(Selector question, long now) {
         long first = newest == now - 1 ? newest : now;
         List<Ring> rings = new ArrayList<>();

@@ -16,7 +16,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/// Measures this host and its tasks at each step. It reads the kernel's files, and asks containerd nothing.
+/// Samples the CPU and memory usage of this host and of the tasks every 15 seconds. Reads the kernel's files
+/// directly, without containerd.
 public final class UsageRecorder implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(UsageRecorder.class.getName());
     private static final long STEP_NANOS = UsageReport.STEP.toNanos();
@@ -28,9 +29,10 @@ public final class UsageRecorder implements AutoCloseable {
     private final long startNanos = System.nanoTime();
     private final Thread thread;
 
-    /// The kernel's counters at one time.
+    /// A snapshot of the kernel's CPU, memory and pressure counters.
     ///
-    /// @param tasks the readings, by the id of their container
+    /// @param tasks the tasks' readings, by container ID
+    /// @param waited the total pressure stall time of each resource, in nanoseconds
     private record Counters(
             long atNanos,
             Reading host,
@@ -38,15 +40,18 @@ public final class UsageRecorder implements AutoCloseable {
             Map<String, Owner> owners,
             Map<Resource, Long> waited) {}
 
+    /// Creates a recorder, which is idle until [#start].
     public UsageRecorder(Containers containers) {
         this.containers = containers;
         this.thread = LastingThreads.virtual("usage").unstarted(this::run);
     }
 
+    /// Starts the sampling thread, which runs until [#close].
     public void start() {
         thread.start();
     }
 
+    /// Returns the last hour's usage of a service, a stack or the whole host.
     public UsageReport report(UsageReport.Selector question) {
         return history.report(question, elapsedNanos() / STEP_NANOS);
     }
@@ -71,7 +76,8 @@ public final class UsageRecorder implements AutoCloseable {
         }
     }
 
-    /// Empty if the kernel does not count; the history then has a gap.
+    /// Reads the counters of the host and of all running tasks; empty if the kernel provides no counters, which
+    /// leaves a gap in the history.
     private Optional<Counters> read() {
         Map<String, Reading> tasks = new HashMap<>();
         Map<String, Owner> owners = new HashMap<>();
@@ -95,7 +101,7 @@ public final class UsageRecorder implements AutoCloseable {
         try {
             return Optional.of(meter.measure(containers.cgroup(container)));
         } catch (IOException _) {
-            // It has just ended.
+            // The container has just exited.
             return Optional.empty();
         }
     }

@@ -4,20 +4,25 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/// A node's answer to a manager. Processor use is in millionths of a core, memory in bytes.
+/// A node's usage history, sent to a manager. CPU usage is in millionths of a core, and memory in bytes.
 ///
-/// Its lists count steps back from now, so that the nodes' clocks need not agree.
+/// The lists count sampling steps back from now, so that the nodes' clocks need not agree.
 ///
-/// @param cpu the newest first; [#GAP] where the node did not measure
-/// @param services what each service that was asked for uses now, by id
-/// @param pressure by resource, the percentage of each step in which some process has waited; only of a host
+/// @param cpu the samples, newest first; [#GAP] where the node did not measure
+/// @param services the current usage of each requested service, by ID
+/// @param pressure the percentage of each step in which some process has waited, by resource; only in a host's
+///     report
 public record UsageReport(
         List<Long> cpu, List<Long> memory, Map<String, Amount> services, Map<String, List<Long>> pressure) {
+    /// The interval between two samples.
     public static final Duration STEP = Duration.ofSeconds(15);
+    /// The number of samples in a history, which covers one hour.
     public static final int STEPS = 240;
+    /// The value of a sample that was not measured.
     public static final long GAP = -1;
 
-    /// More than any node has, and little enough that sums do not overflow.
+    /// Limits a reported CPU or memory value: more than any node has, and small enough that totals do not
+    /// overflow.
     private static final long AMOUNT_MAX = 1L << 48;
 
     public UsageReport {
@@ -35,6 +40,10 @@ public record UsageReport(
         }
     }
 
+    /// One sample of resource usage.
+    ///
+    /// @param cpu the CPU usage in millionths of a core
+    /// @param memory the memory in bytes
     public record Amount(long cpu, long memory) {
         public Amount {
             if (cpu < 0 || memory < 0 || cpu > AMOUNT_MAX || memory > AMOUNT_MAX) {
@@ -47,12 +56,13 @@ public record UsageReport(
         }
     }
 
-    /// Whose history is wanted: that of a service, of a stack, or with both empty of the whole host.
+    /// Selects the usage history to report: a service's, a stack's, or the whole host's if both fields are empty.
     ///
-    /// @param service its id
+    /// @param service the service's ID
     public record Selector(String service, String stack) {
         public static final Selector HOST = new Selector("", "");
 
+        /// Returns whether the service with this ID and stack is selected.
         public boolean includes(String id, String stackName) {
             return (service.isEmpty() || service.equals(id)) && (stack.isEmpty() || stack.equals(stackName));
         }

@@ -1,6 +1,8 @@
-/// Processor and memory in use over the last hour: each node measures its own, and a manager adds them up on request.
+/// Tracks the CPU and memory usage of the last hour: each node measures locally, and a manager aggregates on
+/// request.
 ///
-/// **Invariant:** measurements stay in the memory of the node that took them; a time without one is a gap, never zero.
+/// **Invariant:** measurements stay in the memory of the measuring node; a time without a measurement is a gap,
+/// never zero.
 @NullMarked
 package io.panal.node.usage;
 

@@ -11,7 +11,8 @@ import io.panal.node.host.ContainerServices;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
-/// Checks one requirement on this host, with the code that would reject a task. It may block without limit.
+/// Checks whether this host meets one requirement of a task, such as a bind source or a device, using the same
+/// code that would reject the task. A check may block indefinitely.
 record HostRequirementProbe(ContainerServices host) {
     boolean isMet(HostRequirement requirement) {
         try {

@@ -20,16 +20,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 
-/// Checks the leader's [HostChecklist] when it changes, and again at intervals, because a path can come and go.
+/// Checks the host requirements in the leader's [HostChecklist] on each change, and periodically, because a path
+/// can appear and disappear.
 ///
-/// A probe runs on a platform thread. A hung file system keeps one thread for each path, and blocks no other check.
+/// Each probe runs on a platform thread. A hung file system occupies one thread for each path, and blocks no other
+/// check.
 public final class HostRequirementWatch implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(HostRequirementWatch.class.getName());
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
-    /// A round waits so long for a new probe before it starts the next one.
+    /// The time to wait for a newly started probe before starting the next probe.
     private static final Duration PROBE_WAIT = Duration.ofMillis(100);
-    /// A path that is silent for so long counts as missing. A task waits as long for it.
+    /// The time after which an unresponsive path counts as missing. A task waits equally long for the path.
     static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(20);
 
     private final Predicate<HostRequirement> check;
@@ -43,6 +45,7 @@ public final class HostRequirementWatch implements AutoCloseable {
     private volatile HostCheckResults results = HostCheckResults.NONE;
     private volatile Optional<Thread> thread = Optional.empty();
 
+    /// A running check of one requirement, with the deadline after which the requirement counts as unmet.
     private record Probe(Future<Boolean> result, Deadline deadline) {}
 
     HostRequirementWatch(Predicate<HostRequirement> check, Duration silenceTimeout) {
@@ -50,12 +53,15 @@ public final class HostRequirementWatch implements AutoCloseable {
         this.silenceTimeout = silenceTimeout;
     }
 
-    /// @param onChange runs after the results have changed
+    /// Starts the thread that checks the requirements.
+    ///
+    /// @param onChange the callback that runs after the results have changed
     public void start(Runnable onChange) {
         thread = Optional.of(LastingThreads.virtual("host-requirements").start(() -> run(onChange)));
     }
 
-    /// Takes the checklist of new orders. Does not block.
+    /// Adopts the checklist from the leader's new orders, and triggers a check if the list has changed. Does not
+    /// block.
     public void onOrders(HostChecklist next) {
         if (!next.equals(checklist)) {
             checklist = next;
@@ -63,6 +69,7 @@ public final class HostRequirementWatch implements AutoCloseable {
         }
     }
 
+    /// Returns the results of the latest round of checks, for the node's report to the leader.
     public HostCheckResults results() {
         return results;
     }
@@ -88,7 +95,8 @@ public final class HostRequirementWatch implements AutoCloseable {
         }
     }
 
-    /// Runs one round of checks. A slow probe keeps its previous result until its deadline.
+    /// Runs one round of checks. The requirement of a slow probe keeps the previous result until the probe's
+    /// deadline.
     HostCheckResults checkAll(HostChecklist current) throws InterruptedException {
         Set<HostRequirement> requirements = new LinkedHashSet<>(current.all());
         isMet.keySet().retainAll(requirements);

@@ -30,7 +30,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Translates core's network orders into the data plane's state.
+/// Translates the leader's network orders into the desired state of the data plane.
 final class NetworkPlans {
     private NetworkPlans() {}
 
@@ -38,7 +38,9 @@ final class NetworkPlans {
         return state(orders, new TranslatedServiceCache());
     }
 
-    /// @param cache cache that returns the same objects for unchanged services
+    /// Returns the data plane's desired state for a node's network orders.
+    ///
+    /// @param cache the cache that returns the same objects for unchanged services
     static NetworkState state(NetworkOrders orders, TranslatedServiceCache cache) {
         cache.begin();
         List<OverlayNetwork> overlays = orders.overlays().stream()
@@ -110,7 +112,8 @@ final class NetworkPlans {
                 published);
     }
 
-    /// A peer names its own address, and one of the other family would make the whole network fail on this node.
+    /// Returns whether an address is an IPv6 literal. Used to drop peers of the other IP family: each peer chooses
+    /// the address, and a mismatch would make the whole network fail on this node.
     private static boolean isIpv6(String address) {
         return address.contains(":") && InetAddress.ofLiteral(address) instanceof Inet6Address;
     }
@@ -123,8 +126,8 @@ final class NetworkPlans {
         return new OverlayKeys(sealing.currentKey().generation(), secrets);
     }
 
-    /// Rotates the backends by node, so that one request to each of six nodes does not send all six to the same
-    /// task.
+    /// Rotates the list of backends by a node-specific offset, so that one request to each of six nodes does not
+    /// send all six requests to the same task.
     private static List<String> rotateForNode(List<String> backends, String nodeAddress) {
         List<String> rotated = new ArrayList<>(backends);
         Collections.rotate(rotated, nodeAddress.hashCode());
@@ -147,12 +150,13 @@ final class NetworkPlans {
                 service.slotNames());
     }
 
-    /// Whether a virtual address of IPv6 would lead to none of its tasks.
+    /// Returns whether a service has tasks but no task with IPv6, so that a virtual IPv6 address would have no
+    /// backend.
     private static boolean lacksIpv6(NetworkOrders.BalancedService service) {
         return !service.backends().isEmpty() && service.backends().stream().allMatch(NetworkOrders.Backend::lacksIpv6);
     }
 
-    /// Publishes the name of a container without a service like a service with one task and no virtual address.
+    /// Represents a standalone container's DNS names as a service with one task and no virtual IP.
     private static OverlayNetwork.Service standaloneContainer(NetworkOrders.NamedAddress container, List<Cidr> ipv6) {
         List<String> names = container.names();
         return new OverlayNetwork.Service(
@@ -166,7 +170,7 @@ final class NetworkPlans {
                 List.of());
     }
 
-    /// The task's own name comes first, because reverse lookups return it.
+    /// Returns a task's DNS names. The task's own name comes first, because reverse lookups return the first name.
     private static List<String> names(NetworkOrders.Backend backend) {
         List<String> names = new ArrayList<>(List.of(backend.name()));
         names.addAll(backend.others());
@@ -181,14 +185,15 @@ final class NetworkPlans {
         return overlay.subnets().stream().map(subnet -> Cidr.of(subnet.subnet()));
     }
 
-    /// Returns an IPv4 address and the IPv6 addresses of the same endpoint, which end with its four bytes.
+    /// Returns an endpoint's IPv4 address, followed by an address in each IPv6 subnet that ends with the same four
+    /// bytes.
     private static Stream<String> withIpv6(String ipv4, List<Cidr> ipv6) {
         return Stream.concat(
                 Stream.of(ipv4),
                 ipv6.stream().map(subnet -> Cidr.formatAddress(subnet.endingWith(InetAddress.ofLiteral(ipv4)))));
     }
 
-    /// The subnets of a network that do not contain the given address.
+    /// Returns the IPv4 subnets of a network that do not contain the given address.
     private static List<String> otherSubnets(String addressCidr, Id<Network> network, NetworkOrders orders) {
         Cidr ofAddress = Cidr.of(addressCidr).network();
         return orders.overlays().stream()
@@ -199,7 +204,7 @@ final class NetworkPlans {
                 .toList();
     }
 
-    /// Whether a task can reach addresses outside: false if all its networks are internal.
+    /// Returns whether a task may reach external addresses; false if all of the task's networks are internal.
     static boolean reachesOutside(Assignment order, NetworkOrders orders) {
         return order.attachments().stream().allMatch(Task.Attachment::forRoutes)
                 || order.attachments().stream()
@@ -237,10 +242,11 @@ final class NetworkPlans {
                         .withStack(Stacks.of(order.service().labels())));
     }
 
-    /// The names of the service for a task with a health check, which may call one of them before the task is
-    /// ready.
+    /// Returns the service's name and aliases for a task with a health check, because the check may call such a
+    /// name before the task is ready.
     ///
-    /// A check that visibly calls a name always reaches its own task, or other tasks would pass the check for it.
+    /// A name that the check's command visibly calls always resolves to the same task; otherwise other tasks would
+    /// pass the check in this task's place.
     static List<TaskNetwork.OwnName> ownNames(Assignment order, NetworkOrders orders) {
         Optional<String> check = order.spec()
                 .containerSpec()
@@ -262,7 +268,8 @@ final class NetworkPlans {
         return ownNames;
     }
 
-    /// Whether a command has `//NAME` or `NAME:PORT`. A name alone may be a program or a user, such as `postgres`.
+    /// Returns whether a command contains `//NAME` or `NAME:PORT`. A bare name may be a program or a user, such as
+    /// `postgres`.
     private static boolean isUsedAsHost(String name, String command) {
         String host = "//%1$s(?![\\w.@-]|:\\w+@)|(?<![\\w./-])%1$s:[0-9$]".formatted(Pattern.quote(name));
         return Pattern.compile(host, Pattern.CASE_INSENSITIVE).matcher(command).find();
@@ -273,7 +280,8 @@ final class NetworkPlans {
                 port.protocol().word(), port.publishedPort(), port.targetPort(), port.address());
     }
 
-    /// Extracts the name settings from the sandbox's resolv.conf and hosts file, for the container's own files.
+    /// Extracts the name resolution settings from a network sandbox's `resolv.conf` and `hosts`, for the
+    /// container's own files.
     static NamesPlan names(String hostname, Sandbox sandbox) {
         List<String> searches = new ArrayList<>(sandbox.resolvConfValues("search"));
         searches.addAll(sandbox.resolvConfValues("domain"));

@@ -31,9 +31,10 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 
-/// Applies the last ordered state of the host's network, and attaches tasks to it.
+/// Applies the leader's latest network orders to this host, and attaches tasks to the networks.
 ///
-/// Retries what fails until it succeeds or is no longer wanted; a task that needs it gets the reason.
+/// A failure is retried until success or until the orders change. A task that needs the failed part receives the
+/// reason.
 final class NetworkReconciler implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(NetworkReconciler.class.getName());
     private static final Duration INITIAL_BACKOFF = Duration.ofSeconds(2);
@@ -42,17 +43,20 @@ final class NetworkReconciler implements AutoCloseable {
     private final Dataplane dataplane;
     private final LocalNetworks networks;
     private final HttpsProxy proxy;
-    /// A single thread, so that a task is attached only after the networks that were ordered before it.
+    /// Runs all network changes on a single thread, so that a task is attached only after the networks that were
+    /// ordered earlier.
     private final SerialExecutor executor = new SerialExecutor("network");
 
-    /// @param done called when the kernel matches the orders
+    /// The network orders to apply, with a completion callback.
+    ///
+    /// @param done the callback for when the kernel matches the orders
     private record PendingOrders(NetworkOrders orders, Runnable done) {}
 
     private final AtomicReference<Optional<PendingOrders>> pending = new AtomicReference<>(Optional.empty());
-    /// Used only on the thread.
+    /// The cache of translated services; used only on the network thread.
     private final TranslatedServiceCache serviceCache = new TranslatedServiceCache();
 
-    /// Written only on the thread.
+    /// The network orders that were applied last; written only on the network thread.
     private volatile NetworkOrders currentOrders = NetworkOrders.NONE;
 
     NetworkReconciler(Dataplane dataplane, LocalNetworks networks, HttpsProxy proxy) {
@@ -61,9 +65,9 @@ final class NetworkReconciler implements AutoCloseable {
         this.networks = networks;
     }
 
-    /// Applies new orders. If several arrive while others are being applied, only the last are.
+    /// Queues new network orders. Of several orders that arrive during an update, only the last are applied.
     ///
-    /// @param done called when the kernel and the proxy match these orders or later ones
+    /// @param done the callback for when the kernel and the proxy match these or later orders
     void submitOrders(NetworkOrders orders, Runnable done) {
         if (pending.getAndSet(Optional.of(new PendingOrders(orders, done))).isEmpty()) {
             executor.execute(() -> pending.getAndSet(Optional.empty()).ifPresent(newest -> apply(newest, INITIAL_BACKOFF)));
@@ -77,12 +81,13 @@ final class NetworkReconciler implements AutoCloseable {
         }
     }
 
-    /// If another program holds a port, it is tried again later, but nothing waits for it.
+    /// Applies orders to the kernel and the proxy, and returns false if a retry is needed. A port that another
+    /// program holds is retried later, but does not delay the completion callback.
     private boolean tryApply(PendingOrders desired) {
         try {
             boolean isWhole =
                     dataplane.apply(NetworkPlans.state(desired.orders(), serviceCache)).isEmpty();
-            // The proxy follows the kernel, because it must reach a task before it sends it requests.
+            // The proxy is updated after the kernel, because a task must be reachable before receiving requests.
             proxy.submitOrders(desired.orders(), desired.done());
             return isWhole;
         } catch (IOException | RuntimeException failed) {
@@ -97,8 +102,8 @@ final class NetworkReconciler implements AutoCloseable {
         }
     }
 
-    /// Returns what to wait for before a task that has just started counts as running; empty if there is nothing
-    /// to wait for.
+    /// Returns the ports on which a task that has just started must listen to count as running; empty if there is
+    /// nothing to wait for.
     Optional<TaskReadiness> readiness(Id<Task> task, Container container, ImageStore images) throws IOException {
         Optional<Id<Service>> service = container.plan().origin().task().map(Owner.OfTask::service);
         if (service.isEmpty() || dataplane.findSandbox(task.value()).isEmpty()) {
@@ -125,7 +130,8 @@ final class NetworkReconciler implements AutoCloseable {
                 () -> currentOrders);
     }
 
-    /// A network whose name this node does not know is called by its id.
+    /// Returns a task's networks with ID, name and address. A network whose name is unknown on this node gets the
+    /// ID as the name.
     private List<Owner.OfTask.Network> taskNetworks(Assignment order) {
         Map<String, String> names = new TreeMap<>();
         currentOrders.known()
@@ -143,7 +149,7 @@ final class NetworkReconciler implements AutoCloseable {
                 .toList();
     }
 
-    /// Attaches the task to networks that this node creates without the swarm.
+    /// Attaches a task to those of the task's networks that each node creates locally, as opposed to overlays.
     private List<TaskNetwork.Attachment> attachLocal(Assignment order, String hostname) throws IOException {
         List<TaskNetwork.Attachment> joined = new ArrayList<>();
         for (Task.Attachment desired : order.attachments()) {
@@ -167,8 +173,11 @@ final class NetworkReconciler implements AutoCloseable {
         return joined;
     }
 
+    /// The result of attaching a task: the network sandbox, and the task's networks with addresses.
     record TaskAttachment(Sandbox sandbox, List<Owner.OfTask.Network> networks) {}
 
+    /// Creates a task's network namespace with all endpoints, after the pending network orders are applied.
+    ///
     /// @throws IOException with the reason for the user
     TaskAttachment attach(Assignment order, String hostname) throws IOException, InterruptedException {
         return executor.call(() -> new TaskAttachment(
@@ -176,7 +185,7 @@ final class NetworkReconciler implements AutoCloseable {
                 taskNetworks(order)));
     }
 
-    /// Safe to repeat.
+    /// Detaches a task from all networks. Idempotent.
     void detach(String task) throws IOException {
         dataplane.detach(task);
         networks.retainTasks(other -> !other.equals(task));

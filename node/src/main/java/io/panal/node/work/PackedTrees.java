@@ -13,16 +13,20 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 
-/// Unpacks the files of a config or secret. They are a stranger's, so their directory is the root meanwhile.
+/// Unpacks a config or secret that contains a file tree. The files are untrusted, so the target directory is the
+/// file system root during the extraction.
 final class PackedTrees {
     private static final String TOP_DIRECTORY = "files";
 
     private PackedTrees() {}
 
+    /// A file to unpack, as a tar header with the content.
     private record ArchiveMember(TarEntry entry, InputStream content) {}
 
-    /// @param directory must not exist
-    /// @return the top of the files, inside the directory
+    /// Extracts the files into a new directory.
+    ///
+    /// @param directory a path that must not exist yet
+    /// @return the root of the extracted tree, inside the directory
     static Path unpack(PackedFiles files, Path directory) throws IOException {
         Instant now = Instant.now();
         ArchiveMember[] pieces = files.entries().stream()

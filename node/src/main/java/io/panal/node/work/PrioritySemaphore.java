@@ -4,8 +4,10 @@ import io.panal.kernel.system.HeldLock;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// Limits how many pieces of work run at once. Work that completes a task's start goes before work that begins one,
-/// so that tasks become ready one after the other instead of all at the end.
+/// A semaphore with two priorities that limits concurrent container operations.
+///
+/// Work that completes a task's start has priority over work that begins a start, so that tasks become ready one
+/// after another instead of all at the end.
 final class PrioritySemaphore {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition priorityQueue = lock.newCondition();
@@ -13,12 +15,14 @@ final class PrioritySemaphore {
     private int freePermits;
     private int priorityWaiters;
 
-    /// @param permits how many may run at once, at least 1
+    /// Creates a semaphore with all permits free.
+    ///
+    /// @param permits the number of operations that may run at once, at least 1
     PrioritySemaphore(int permits) {
         freePermits = permits;
     }
 
-    /// Waits for permission, before all callers of [#acquire]; return it with [#release].
+    /// Acquires a permit ahead of all callers of [#acquire]. Return the permit with [#release].
     void acquireWithPriority() throws InterruptedException {
         lock.lockInterruptibly();
         priorityWaiters++;
@@ -34,7 +38,7 @@ final class PrioritySemaphore {
         }
     }
 
-    /// Waits for permission; return it with [#release].
+    /// Acquires a permit, after all waiters with priority. Return the permit with [#release].
     void acquire() throws InterruptedException {
         lock.lockInterruptibly();
         try {
@@ -55,7 +59,8 @@ final class PrioritySemaphore {
         }
     }
 
-    /// A thread that was woken but did not take the permission must wake the next one.
+    /// Wakes the next waiter if a permit is free. A thread that was woken but did not take the permit must call
+    /// this method too.
     private void signalNext() {
         if (freePermits > 0) {
             if (priorityWaiters > 0) {

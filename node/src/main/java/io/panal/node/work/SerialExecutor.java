@@ -12,20 +12,23 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/// Runs pieces of work one after the other on its own thread, in the order of arrival, some after a delay.
+/// Runs actions one at a time on a dedicated thread, in order of arrival, optionally after a delay.
 ///
-/// After [#close], work that is waiting or arrives later is dropped, and callers that wait for a result get an error.
-/// It may be closed at any time, even while a piece of work adds another.
+/// After [#close], queued and later actions are dropped, and callers that wait for a result get an error. Closing
+/// is safe at any time, even while an action queues another.
 final class SerialExecutor implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(SerialExecutor.class.getName());
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
+    /// The duration after which a running action is reported as a health problem.
     private static final Duration LATE_AFTER = Duration.ofSeconds(20);
 
     private final String name;
     private final ScheduledThreadPoolExecutor thread;
 
-    /// @param name name of the thread
+    /// Creates an executor with one platform thread.
+    ///
+    /// @param name the thread's name
     SerialExecutor(String name) {
         this.name = name;
         thread = new ScheduledThreadPoolExecutor(
@@ -38,12 +41,12 @@ final class SerialExecutor implements AutoCloseable {
         }
     }
 
-    /// Queues a piece of work.
+    /// Queues an action, and returns immediately.
     void execute(Runnable work) {
         schedule(Duration.ZERO, work);
     }
 
-    /// Queues a piece of work after a delay.
+    /// Queues an action to run after a delay.
     void schedule(Duration pause, Runnable work) {
         var _ = thread.schedule(
                 LastingThreads.withFatalErrorHandling(() -> {
@@ -55,9 +58,9 @@ final class SerialExecutor implements AutoCloseable {
                 TimeUnit.MILLISECONDS);
     }
 
-    /// Queues a piece of work and waits for its result.
+    /// Queues an action and waits for the result.
     ///
-    /// @throws IOException thrown by the work itself, or because this was closed
+    /// @throws IOException if the action fails, or if the executor was closed
     <T> T call(Callable<T> work) throws IOException, InterruptedException {
         try {
             return thread.submit(() -> {
@@ -73,7 +76,8 @@ final class SerialExecutor implements AutoCloseable {
         }
     }
 
-    /// Interrupts the present piece of work and waits for it to end, so that the caller can clean up after it.
+    /// Interrupts the running action and waits at most ten seconds for the end, so that the caller can clean up
+    /// afterwards.
     @Override
     public void close() {
         thread.shutdownNow().forEach(SerialExecutor::drop);

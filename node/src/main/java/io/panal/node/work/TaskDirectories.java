@@ -5,7 +5,7 @@ import io.panal.core.model.Node;
 import java.nio.file.Path;
 import java.util.function.Supplier;
 
-/// This node, and its directory for running tasks.
+/// The node's ID, description and runtime directory, which are needed to prepare tasks.
 ///
-/// @param run directory in memory, for files that need not survive a reboot
+/// @param run a directory in memory, for files that need not survive a reboot
 public record TaskDirectories(Id<Node> node, Supplier<Node.Description> description, Path run) {}

@@ -62,10 +62,12 @@ import java.util.concurrent.Executors;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/// Carries out the agent's effects on this host, each on a virtual thread, and reports the results as events.
+/// Executes the agent's effects on this host, such as preparing or stopping a task. Each effect runs on a virtual
+/// thread, and the result returns to the agent as an event.
 public final class TaskExecutor implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(TaskExecutor.class.getName());
-    /// With more at once, the runtime's processes only wait for each other.
+    /// Limits the containers that are created or started concurrently. Beyond this number, the runtime's processes
+    /// only wait for each other.
     private static final int CONTAINERS_AT_ONCE = 2 * Runtime.getRuntime().availableProcessors() + 4;
 
     private static final Duration RETRY_PAUSE = Duration.ofSeconds(2);
@@ -81,7 +83,8 @@ public final class TaskExecutor implements AutoCloseable {
     private final TaskDirectories localNode;
     private final Consumer<AgentEvent> agent;
     private final PrioritySemaphore runtimeLimit = new PrioritySemaphore(CONTAINERS_AT_ONCE);
-    /// Limits the tasks whose volumes must be mounted, so that a silent server holds no permit of the other tasks.
+    /// Limits the concurrent tasks whose volumes must be mounted. A separate limit, so that an unresponsive file
+    /// server holds no permit of other tasks.
     private final PrioritySemaphore mountLimit = new PrioritySemaphore(CONTAINERS_AT_ONCE);
 
     private final NetworkReconciler network;
@@ -93,7 +96,9 @@ public final class TaskExecutor implements AutoCloseable {
     private final ExecutorService threads = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("work-", 0).factory());
 
-    /// @param agent receives the results
+    /// Creates the executor of this node's tasks.
+    ///
+    /// @param agent the receiver of the results
     public TaskExecutor(
             ContainerServices host,
             Dataplane dataplane,
@@ -119,30 +124,34 @@ public final class TaskExecutor implements AutoCloseable {
                 new HostRequirementWatch(new HostRequirementProbe(host)::isMet, HostRequirementWatch.SILENCE_TIMEOUT);
     }
 
-    /// Returns the part that checks what services need on this host. It ends with this one.
+    /// Returns the component that checks the services' requirements on this host, which is closed with this
+    /// executor.
     public HostRequirementWatch requirements() {
         return requirements;
     }
 
-    /// The part that measures services that scale. It ends with this one.
+    /// Returns the component that measures the load of autoscaled services, which is closed with this executor.
     public LoadReporter loadReporter() {
         return load;
     }
 
+    /// Returns the component that stops this host's fenced tasks when a lease expires.
     public TaskFences fences() {
         return containers.fences();
     }
 
+    /// Returns the store of the retained logs of removed tasks.
     public KeptLogs keptLogs() {
         return containers.keptLogs();
     }
 
-    /// The part that follows the orders about volumes. It ends with this one.
+    /// Returns the component that applies the orders about pinned volumes, which is closed with this executor.
     public VolumeKeeper volumes() {
         return volumes;
     }
 
-    /// Reports to the agent which tasks of the swarm exist on this host.
+    /// Reports the task containers that exist on this host to the agent, and removes leftover hook containers and
+    /// network attachments.
     public void reportExistingTasks() throws IOException {
         hooks.removeLeftovers();
         List<AgentEvent.FoundTask> found = new ArrayList<>();
@@ -173,9 +182,9 @@ public final class TaskExecutor implements AutoCloseable {
                 .forEach(foundTask -> onHealthChanged(foundTask.task(), foundTask.containerId(), Health.Status.UNHEALTHY));
     }
 
-    /// Removes the containers of all tasks, running or not, with their anonymous volumes and their logs.
+    /// Removes the containers of all tasks, running or not, including anonymous volumes and logs.
     ///
-    /// @throws IOException the last failure, after trying to remove all the others
+    /// @throws IOException the last failure, after all containers were tried
     public static void removeAll(Containers containers) throws IOException {
         Optional<IOException> refused = Optional.empty();
         for (Container container : containers.list()) {
@@ -227,7 +236,8 @@ public final class TaskExecutor implements AutoCloseable {
         };
     }
 
-    /// Handles an event of any container of this host.
+    /// Reports the exit or health change of a task's container to the agent. Other events and other containers are
+    /// ignored.
     public void handleEvent(ContainerEvent event) {
         switch (event) {
             case ContainerEvent.Exited(String id, int code, var _, boolean outOfMemory) ->
@@ -246,7 +256,7 @@ public final class TaskExecutor implements AutoCloseable {
         }
     }
 
-    /// Begins to carry out one effect; returns at once.
+    /// Starts executing one effect of the agent, and returns immediately.
     public void perform(AgentEffect effect) {
         switch (effect) {
             case AgentEffect.Connect(String session, long generation, NetworkOrders orders) ->
@@ -266,7 +276,8 @@ public final class TaskExecutor implements AutoCloseable {
         }
     }
 
-    /// After a bug, the task must not wait for ever. The daemon goes on, because an image may be the cause.
+    /// Wraps an action so that an unexpected exception fails the task, which would otherwise wait forever. The
+    /// daemon keeps running, because an image may be the cause.
     private Runnable failTaskOnException(Id<Task> task, Runnable work) {
         return () -> {
             try {
@@ -280,7 +291,7 @@ public final class TaskExecutor implements AutoCloseable {
         };
     }
 
-    /// Assigns free host ports to published ports that have no number yet.
+    /// Returns the assignment with a free host port for each published port that has no number yet.
     private static Assignment allocateHostPorts(Assignment order) throws IOException {
         List<PortConfig> ports = new ArrayList<>();
         for (PortConfig desired : order.hostPorts()) {
@@ -291,6 +302,7 @@ public final class TaskExecutor implements AutoCloseable {
         return order.withHostPorts(ports);
     }
 
+    /// Pulls a task's images, waits for the volumes, creates the container, and reports the result to the agent.
     private void prepare(Assignment order) {
         Id<Task> task = order.task();
         TaskStatus.Reason kind = TaskStatus.Reason.IMAGE_UNAVAILABLE;
@@ -308,7 +320,7 @@ public final class TaskExecutor implements AutoCloseable {
                     containerVolumes.requireStackVolume(mount);
                 }
             }
-            // Before it takes its turn, so that a silent mount delays no other task.
+            // Checked before acquiring a permit, so that an unresponsive mount delays no other task.
             boolean hasLocalData = containerVolumes.requireMounted(mounts);
             PrioritySemaphore limit = containerVolumes.hasDriverOptions(mounts) ? mountLimit : runtimeLimit;
             limit.acquire();
@@ -332,7 +344,7 @@ public final class TaskExecutor implements AutoCloseable {
         }
     }
 
-    /// Pulls the images of hooks too.
+    /// Pulls the images of a task's `pre_start` hooks, and returns the assignment with the images' store names.
     private Assignment pullHookImages(Assignment order) throws IOException, InterruptedException {
         Optional<Hooks> desired = order.extensions().map(TaskExtensions::hooks);
         if (desired.stream()
@@ -350,7 +362,8 @@ public final class TaskExecutor implements AutoCloseable {
         return order.withHooks(desired.orElse(Hooks.NONE).withPreStart(before));
     }
 
-    /// Prepares what a request cannot say, the task's files and its network, and creates its container.
+    /// Prepares the parts that a create request cannot express, the task's secret files and network, and then
+    /// creates the container. Returns the container's ID.
     private String createContainer(Assignment order, String image) throws IOException, InterruptedException {
         CreateContainer request =
                 TaskRequests.of(order, localNode.node(), localNode.description().get());
@@ -416,7 +429,7 @@ public final class TaskExecutor implements AutoCloseable {
         }
     }
 
-    /// Stops the container of a task that has failed, because its program may still run.
+    /// Kills the container of a failed task, because the program may still be running.
     private void kill(Id<Task> task, String container) {
         try {
             containers.kill(container, SIGKILL);
@@ -427,7 +440,8 @@ public final class TaskExecutor implements AutoCloseable {
         }
     }
 
-    /// The process id is 0 if the container has already ended.
+    /// Reports a started task to the agent: as running, or as warming up while a health check or port is awaited.
+    /// The PID is 0 if the container has already exited.
     private void reportStarted(Id<Task> task, String container) {
         Optional<Container> started = containers.find(container);
         int pid = started.map(now -> now.state() instanceof ContainerState.Running running ? running.pid() : 0)
@@ -443,7 +457,10 @@ public final class TaskExecutor implements AutoCloseable {
         }
     }
 
-    /// If clients must wait for the task, reports it as starting, and as ready once it listens.
+    /// Reports a task as starting and waits in the background until the task listens, if clients must wait for the
+    /// task.
+    ///
+    /// @return false if no wait is needed
     private boolean beginReadinessWait(Id<Task> task, Container container, int pid) {
         try {
             Optional<TaskReadiness> readiness = network.readiness(task, container, containers.images());
@@ -459,8 +476,8 @@ public final class TaskExecutor implements AutoCloseable {
         }
     }
 
-    /// If the container has ended, only its end is reported: a task that seemed ready for a moment would replace
-    /// another.
+    /// Waits until a task listens, and reports the task as healthy. If the container has exited, only the exit is
+    /// reported: a task that seemed ready for a moment would replace another task.
     private void awaitReadiness(Id<Task> task, String container, TaskReadiness readiness) {
         BooleanSupplier isRunning = () -> containers
                 .find(container)
@@ -484,7 +501,8 @@ public final class TaskExecutor implements AutoCloseable {
         }
     }
 
-    /// Each new output is a write to the swarm's state, so the pauses grow.
+    /// Periodically reports the output of a starting task's failing health check. The intervals grow, because each
+    /// new output is a write to the cluster state.
     private void reportFailingChecks(Id<Task> task, String container) {
         threads.execute(() -> Interrupts.runOrReturn(() -> {
             for (int seconds = 5; isStarting(container); seconds = Math.min(60, seconds + 5)) {
@@ -502,7 +520,7 @@ public final class TaskExecutor implements AutoCloseable {
                 .isPresent();
     }
 
-    /// The output of the last health check that has failed.
+    /// Returns the output of the container's last failed health check; an empty string if no check has failed.
     private String lastFailedCheckOutput(String container) {
         return containers.find(container).flatMap(Container::health).stream()
                 .flatMap(health -> health.log().reversed().stream())
@@ -512,6 +530,7 @@ public final class TaskExecutor implements AutoCloseable {
                 .orElse("");
     }
 
+    /// Waits for a task's open requests to finish before a stop, and returns the grace period for the stop.
     private Duration drain(String container, Duration grace) {
         return containers
                 .find(container)
@@ -520,8 +539,8 @@ public final class TaskExecutor implements AutoCloseable {
                 .orElse(grace);
     }
 
-    /// The agent learns of the end through the container's event. A container that no longer exists counts as
-    /// ended.
+    /// Runs the `pre_stop` hooks and stops a task's container. The agent is notified through the container's exit
+    /// event. A missing container counts as exited.
     private void stop(Id<Task> task, String container, String signal, Duration grace) {
         Interrupts.runOrReturn(() ->
                 stopContainer(task, container, signal, new ContainerHooks(containers).runPreStop(container, grace)));
@@ -583,7 +602,7 @@ public final class TaskExecutor implements AutoCloseable {
         }
     }
 
-    /// Releases the task's network attachments and files.
+    /// Releases an ended task's fence, network attachments and secret files.
     private void releaseResources(Id<Task> task) {
         fences().onTaskEnded(task);
         try {
@@ -594,7 +613,7 @@ public final class TaskExecutor implements AutoCloseable {
         }
     }
 
-    /// Accepts no more work; containers on this host continue to run.
+    /// Stops executing effects. The containers on this host keep running.
     @Override
     public void close() {
         threads.shutdownNow();

@@ -18,17 +18,18 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 
-/// Writes tasks' secrets and configs to files in memory, and removes them with the task.
+/// Writes the secrets and configs of tasks to files in memory, and deletes the files with the task.
 ///
 /// @param directory a directory on a tmpfs
 record TaskFiles(Path directory) {
     private static final int DEFAULT_MODE = 0444;
     private static final int MODE_MASK = 07777;
 
-    /// Writes one file for each reference, because two references to one secret may differ in owner and mode.
+    /// Writes a task's secrets and configs. Each reference gets a separate file, because two references to one
+    /// secret may differ in owner and mode.
     ///
-    /// @return the mounts for the container
-    /// @throws ContainersException if an owner is not a number
+    /// @return the read-only bind mounts for the container
+    /// @throws ContainersException if a UID or GID is not a number
     List<MountPlan> write(Assignment order, ContainerSpec spec) throws IOException {
         List<MountPlan> mounts = new ArrayList<>();
         for (ContainerSpec.SecretReference secret : spec.secrets()) {

@@ -21,13 +21,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Runs a service's `pre_start` hooks. [ContainerHooks] runs the others.
+/// Runs a service's `pre_start` hooks. [ContainerHooks] runs the other hooks.
 ///
-/// The container's record contains them, so that they survive a restart of the daemon.
+/// The hooks are stored in the container's record, and so survive a restart of the daemon.
 final class TaskHooks {
     private final Containers containers;
     private final ContainerCreation creation;
-    /// Containers of tasks that are no longer wanted, while their hooks run.
+    /// The container IDs of tasks that were cancelled while the hooks were running.
     private final Set<String> abandoned = ConcurrentHashMap.newKeySet();
 
     TaskHooks(Containers containers, ContainerCreation creation) {
@@ -39,9 +39,10 @@ final class TaskHooks {
         return containers.find(id).filter(known -> !ContainerHooks.of(known).equals(Hooks.NONE));
     }
 
-    /// Runs each `pre_start` hook to its end, in its own container with the task's networks and mounts.
+    /// Runs each `pre_start` hook of a task's container to completion, in a separate container with the task's
+    /// networks and mounts.
     ///
-    /// @throws ContainersException if one fails
+    /// @throws ContainersException if a hook fails
     void runPreStart(String id) throws IOException, InterruptedException {
         Optional<Container> task = findContainerWithHooks(id);
         if (task.isPresent()) {
@@ -56,7 +57,7 @@ final class TaskHooks {
         ContainerPlan plan = createHookContainer(task, hook);
         try {
             boolean _ = containers.start(plan.id());
-            // It may have been created after the others were killed.
+            // The hook's container may have been created after abandon() listed the containers to kill.
             refuseAbandoned(task.id());
             int code = containers.await(plan.id());
             if (code != 0) {
@@ -74,9 +75,9 @@ final class TaskHooks {
         }
     }
 
-    /// Ends the hooks of a task that starts, and lets no further one begin.
+    /// Cancels the hooks of a starting task, so that no further hook begins.
     ///
-    /// @return containers to kill: those of its hooks, and its own
+    /// @return the running containers to kill: the hooks' and the task's own
     List<String> abandon(String id) {
         if (findContainerWithHooks(id).isEmpty()) {
             return List.of();
@@ -93,7 +94,7 @@ final class TaskHooks {
         return running;
     }
 
-    /// The task's container is gone.
+    /// Drops the cancellation mark of a task's container that is being removed.
     void onContainerRemoved(String id) {
         abandoned.remove(id);
     }
@@ -126,7 +127,7 @@ final class TaskHooks {
         return StandardCharsets.UTF_8.decode(bytes.duplicate()).toString();
     }
 
-    /// Removes containers of `pre_start` hooks that a former daemon left.
+    /// Removes the containers of `pre_start` hooks that a previous daemon has left.
     void removeLeftovers() throws IOException {
         for (Container container : containers.list()) {
             if (container.plan().origin().owner() instanceof Owner.PreStart) {

@@ -27,14 +27,15 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 
-/// Decides when a task without a health check is ready for clients: when it listens on the ports on which other tasks
-/// of its service accept connections.
+/// Decides when a task without a health check is ready for clients: once the task listens on the ports on which
+/// other tasks of the service accept connections.
 ///
-/// A program may need seconds before it listens. Clients sent to it earlier would be refused, although other tasks
-/// could serve them. If no other task accepts connections, the task counts as running at once,
-/// unless the proxy holds requests for it, or its route's port changes.
+/// A program may need seconds to start listening. Clients routed to the task earlier would be refused, although
+/// other tasks could serve. If no other task accepts connections, the task counts as running immediately, unless
+/// the proxy holds requests for the service, or a route's port is changing.
 final class TaskReadiness {
-    /// A program that does not listen by then may never do so; it counts as running, as in Docker.
+    /// The longest wait for a task to listen. The program may never listen, so the task then counts as running, as
+    /// in Docker.
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private static final Duration POLL_INTERVAL_MIN = Duration.ofMillis(5);
@@ -49,10 +50,10 @@ final class TaskReadiness {
         this.ports = Set.copyOf(ports);
     }
 
-    /// Finds the ports on which another task of the service accepts connections.
+    /// Determines the ports on which a new task must listen, by probing another task of the service.
     ///
     /// @param namespace the task's own network namespace
-    /// @param exposed TCP ports that the image exposes, for a service that publishes none
+    /// @param exposed the TCP ports that the image exposes, for a service without published ports
     /// @param isAwaited whether the proxy holds requests for a port
     static TaskReadiness of(
             Id<Task> task,
@@ -138,7 +139,7 @@ final class TaskReadiness {
         }
     }
 
-    /// Whether there is a port that the task does not listen on yet.
+    /// Returns whether the task does not yet listen on all required ports.
     boolean isPending() throws IOException {
         if (ports.isEmpty()) {
             return false;
@@ -148,7 +149,8 @@ final class TaskReadiness {
         }
     }
 
-    /// Returns when the task listens or has ended, after a time limit, or when this thread is interrupted.
+    /// Waits until the task listens on all required ports. Also returns if the task exits, on timeout, or on an
+    /// interrupt.
     void await(BooleanSupplier isRunning) throws IOException {
         Deadline end = Deadline.after(TIMEOUT);
         Duration pause = POLL_INTERVAL_MIN;

@@ -28,9 +28,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Runs the containers of services as their tasks would run, but in private networks and on data from a backup.
+/// Runs trial containers to verify backups: the services' containers run as tasks would, but in private networks
+/// and on restored data.
 public record TaskTrials(ContainerServices host, ImageSource images, TaskDirectories here) implements BackupTrials {
-    /// A database that has just read a dump has much to write.
+    /// The grace period for stopping a trial container. A database that has just loaded a dump has much to write.
     private static final Duration STOP_GRACE = Duration.ofMinutes(1);
 
     @Override
@@ -38,12 +39,14 @@ public record TaskTrials(ContainerServices host, ImageSource images, TaskDirecto
         return new Trial(new TrialNetworks(services));
     }
 
+    /// The containers, networks and secret files of one backup trial, which are removed on close.
     private final class Trial implements OpenTrial {
         private final Instant startedAt = Instant.now();
         private final List<String> ids = new ArrayList<>();
+        /// The mount targets that have no restored data, and get a substitute volume.
         private final Set<String> substitutedTargets = new TreeSet<>();
 
-        /// The next daemon clears this directory, should this one be killed.
+        /// The trial's secrets and configs. If the daemon is killed, the next daemon clears the directory.
         private final TaskFiles files =
                 new TaskFiles(here.run().resolve("backups").resolve(ContainerCreation.newId()));
 

@@ -6,27 +6,31 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
-/// Caches the services of the last orders, translated for the data plane. Of thousands of services usually one
-/// changes; the others are the same objects in the next orders, in the same order. Not thread-safe.
+/// Caches the services of the previous network orders, translated for the data plane. Not thread-safe.
+///
+/// Among thousands of services, usually a single service changes. The rest are the same objects in the next
+/// orders, in the same sequence.
 final class TranslatedServiceCache {
-    /// How many removed services in a row are skipped; a service that is not found within that distance is
-    /// translated again.
+    /// The number of consecutive removed services that a lookup skips. A service that is not found within that
+    /// distance is translated again.
     private static final int LOOKAHEAD = 16;
 
+    /// A service from the orders, with the translation for the data plane.
     private record Entry(BalancedService service, OverlayNetwork.Service translated) {}
 
     private List<Entry> previous = List.of();
     private List<Entry> current = new ArrayList<>();
     private int cursor;
 
-    /// Begins new orders; services that they do not contain are dropped.
+    /// Starts a pass over new orders. Services that the new orders lack are evicted.
     void begin() {
         previous = current;
         current = new ArrayList<>(previous.size() + LOOKAHEAD);
         cursor = 0;
     }
 
-    /// Call this for all services of the orders, in their order.
+    /// Returns the cached translation of an unchanged service, or computes a new translation. Call this method for
+    /// all services of the orders, in sequence.
     @SuppressWarnings("ReferenceEquality") // whatever is equal and another object is made anew
     OverlayNetwork.Service translate(BalancedService service, Supplier<OverlayNetwork.Service> translator) {
         int end = Math.min(previous.size(), cursor + LOOKAHEAD);

@@ -18,7 +18,8 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 
-/// Joins a [VolumeKeeper] to this host's containers, images and port for transfers.
+/// Gives the [VolumeKeeper], which maintains pinned volumes, access to this host's containers, images and transfer
+/// port.
 public record VolumeKeeperHost(
         Volumes volumes, ContainerServices host, SharedImages shared, ImageSource images, Path execRoot)
         implements KeeperHost {
@@ -62,6 +63,7 @@ public record VolumeKeeperHost(
         shared.setVolumes(keeper.map(volumes -> (target, request) -> volumes.respond(target, request)::send));
     }
 
+    /// Forwards the creations and removals of local volumes to the [VolumeKeeper].
     private record KeeperHooks(VolumeKeeper keeper) implements ContainerVolumes.PinnedVolumeHooks {
         @Override
         public Optional<String> removalBlocker(String name) throws IOException {

@@ -1,7 +1,7 @@
-/// Carries out the agent's effects on this host: prepares, starts, stops and removes tasks. Start at
+/// Executes the agent's effects on this host: prepares, starts, stops and removes tasks. Start at
 /// [TaskExecutor#perform].
 ///
-/// **Invariant:** nothing here decides what should run.
+/// **Invariant:** nothing here decides which tasks should run.
 @NullMarked
 package io.panal.node.work;
 

@@ -15,9 +15,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Verifies how `daemon.json` and the daemon's flags are parsed, merged and validated.
 class ConfigurationTest {
-    /// Keys that dockerd 28.5 accepts in its file, each tried with `--validate`; without those that it knows only
-    /// as flags.
+    /// The keys that dockerd 28.5 accepts in `daemon.json`, each tried with `--validate`. Excludes the options
+    /// that exist only as flags.
     private static final String DOCKERD_KEYS = """
             allow-direct-routing authorization-plugins bip bip6 bridge builder cdi-spec-dirs cgroup-parent containerd
             containerd-namespace containerd-plugins-namespace cpu-rt-period cpu-rt-runtime cri-containerd data-root debug

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Verifies how the container runtimes and the CDI directories are read from `daemon.json`.
 class ContainerSettingsTest {
     @TempDir
     private Path folder;
@@ -24,7 +25,8 @@ class ContainerSettingsTest {
         return ContainerSettings.defaults(configuration, Path.of("/etc/resolv.conf"));
     }
 
-    /// The first value is what NVIDIA's tool writes for Docker.
+    /// Verifies that a runtime can be configured by a program's path or by a containerd shim's type. The first
+    /// entry is exactly as NVIDIA's tool writes the entry for Docker.
     @Test
     void runtimesAreProgramsOrShims() throws IOException {
         ContainerDefaults defaults = read("""

@@ -20,8 +20,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Verifies that the daemon applies the settings of `daemon.json` at the start and at a reload.
 class ReloadableSettingsTest {
-    /// From Docker's documentation.
+    /// A typical `daemon.json`, taken from Docker's documentation.
     private static final String TYPICAL_FILE = """
             {
               "data-root": "/srv/panal",

@@ -10,7 +10,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
 
-/// Programs decide by the status and the words of a refusal, so both are Docker's.
+/// Verifies that invalid Engine API requests are rejected with Docker's status codes and messages, because client
+/// programs depend on both.
 @Timeout(120)
 class BadInputTest extends SharedEngineFixture {
     private static final Map<String, String> CREATE_BODY_TEMPLATES =

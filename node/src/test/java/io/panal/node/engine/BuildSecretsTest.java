@@ -29,7 +29,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests that only the command that asks for a secret sees it. The classic API cannot send secrets.
+/// Verifies that only the `RUN` command that mounts a build secret sees the secret. Calls the builder directly,
+/// because the classic build API cannot send secrets.
 @Timeout(120)
 @RequiresRoot
 class BuildSecretsTest {

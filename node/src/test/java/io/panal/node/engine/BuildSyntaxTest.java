@@ -23,7 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests current Dockerfile syntax with the stock docker client and the classic API.
+/// Verifies current Dockerfile syntax, such as here-documents and `RUN --mount`, with the stock docker client and
+/// the classic build API.
 @Timeout(120)
 @RequiresRoot
 class BuildSyntaxTest {
@@ -48,7 +49,7 @@ class BuildSyntaxTest {
         return Files.writeString(file, text);
     }
 
-    /// Returns the build's output, including errors.
+    /// Runs `docker build` on the Dockerfile in the temporary directory, and returns stdout followed by stderr.
     private String build(String dockerfile, String... options) throws Exception {
         writeFile("Dockerfile", dockerfile);
         List<String> words = new ArrayList<>(List.of("build"));

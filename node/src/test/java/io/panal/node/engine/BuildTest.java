@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tests building images and copying containers' files with the stock docker client.
+/// Verifies classic image builds, and `docker cp`, `commit`, `export` and `import`, with the stock docker client.
 @Timeout(120)
 @RequiresRoot
 class BuildTest {
@@ -260,7 +260,8 @@ class BuildTest {
         docker("rm", "empty");
     }
 
-    /// A name in Latin-1, as in files from old hosts; the shell's `od` shows its bytes.
+    /// Verifies that a Latin-1 file name, as from an old host, keeps the same bytes in builds, volumes,
+    /// `docker cp` and exports. The test prints the bytes with `od`.
     @Test
     void fileNamesThatAreNotUtf8StayUnchanged() throws Exception {
         String bytes = "printf %s * | od -An -tx1";

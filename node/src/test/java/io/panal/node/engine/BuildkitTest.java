@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests builds with the stock docker client and its buildx plugin, which speaks BuildKit's protocol.
+/// Verifies builds with the stock docker client and the buildx plugin, which uses BuildKit's protocol.
 @Timeout(180)
 @RequiresRoot
 class BuildkitTest {

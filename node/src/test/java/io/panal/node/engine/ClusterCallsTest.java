@@ -39,13 +39,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/// Verifies how [ClusterCalls] submits requests to the leader: leadership confirmation, generated service names
+/// and audit logging.
 class ClusterCallsTest {
     private static final Id<Node> SELF = new Id<>("self");
 
     @TempDir
     private Path directory;
 
-    /// A leader that gives one answer to each command, and notes what it was asked.
+    /// A fake leader that returns the same response to every command, and records the calls in `steps`.
     private static class StubLeader extends NoSwarm {
         private final List<String> steps = new CopyOnWriteArrayList<>();
         private final boolean isBusy;
@@ -79,7 +81,9 @@ class ClusterCallsTest {
         }
     }
 
-    /// A second command would have another id and perhaps another name, so it could create the object twice.
+    /// Verifies that a busy leader submits a create command without first confirming the leadership, and does not
+    /// submit the command twice. A second command would have another ID and perhaps another name, and could create
+    /// the object twice.
     @ParameterizedTest(name = "busy {0}, {1} {2} is {3}: {5}")
     @CsvSource(delimiter = '|', textBlock = """
             true  | /services/create   | ''      | done    | 201 | command
@@ -142,7 +146,8 @@ class ClusterCallsTest {
         assertThat(names).containsExactly("low");
     }
 
-    /// Otherwise a user could guess a secret's value, and the log would show only successes.
+    /// Verifies that a rejected update of a secret is audited as failed. Otherwise a user could guess a secret's
+    /// value while the audit log showed only successes.
     @Test
     void theAuditLogRecordsAFailedUpdateOfASecretAsFailed() throws Exception {
         var leader = new StubLeader(false, new Response.Done("id", 1, List.of())) {

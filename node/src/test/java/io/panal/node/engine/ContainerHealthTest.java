@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Tests health checks of users' own containers.
+/// Verifies the health checks of standalone containers with the stock docker client.
 @Timeout(120)
 class ContainerHealthTest extends SharedEngineFixture {
     @Test

@@ -8,7 +8,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Tests the life of containers with the stock docker client, from the start to what remains after the end.
+/// Verifies the container lifecycle with the stock docker client: start, restart policies, updates, stop, and the
+/// state after the exit.
 @Timeout(120)
 class ContainerLifeTest extends SharedEngineFixture {
     private static final String EXIT_AND_ERROR_FORMAT = "{{.State.ExitCode}} {{ne .State.Error \"\"}}";

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tests containers' networks and ports with the stock docker client.
+/// Verifies the networks and ports of standalone containers with the stock docker client.
 @Timeout(120)
 class ContainerNetworksTest extends SharedEngineFixture {
     @Test
@@ -73,7 +73,8 @@ class ContainerNetworksTest extends SharedEngineFixture {
         host.docker.run("rm", "stranded");
     }
 
-    /// The steps are those of compose 5.5.1, which connects without any settings. The subnet changes too.
+    /// Verifies that a container keeps the aliases when a network is replaced by a network with the same Compose
+    /// key and another subnet. Replays the steps of Compose 5.5.1, which reconnects without any settings.
     @ParameterizedTest(name = "name {0}, key {1}: {2}")
     @CsvSource({"two, back, [db sql]", "one, back, [db sql]", "two, front, none"})
     void aContainerKeepsItsAliasesWhenComposeReplacesItsNetwork(String name, String key, String aliases)
@@ -274,7 +275,7 @@ class ContainerNetworksTest extends SharedEngineFixture {
                         .run("ps", "--filter", "name=ported", "--format", "{{.Ports}}")
                         .out())
                 .isEqualTo("90/tcp, 127.0.0.1:8099->80/tcp, 0.0.0.0:8098->81/udp\n");
-        // Older clients print them in any order.
+        // Older clients print the ports in any order.
         assertThat(host.docker.run("port", "ported").out().lines())
                 .containsExactlyInAnyOrder("80/tcp -> 127.0.0.1:8099", "81/udp -> 0.0.0.0:8098");
         assertThat(host.docker.run("create", "-p", "[::1]:80:80/udp", "busybox").err())

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tests copying files into and out of containers in all states.
+/// Verifies the copying of files into and out of created, running, exiting and stopped containers.
 @Timeout(120)
 class CopyTest extends SharedEngineFixture {
     @TempDir

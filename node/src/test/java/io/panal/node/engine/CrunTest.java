@@ -12,8 +12,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Containers on Debian's crun, which may be too old to be the default. CONTRIBUTING.md says how all suites run
-/// on a newer one.
+/// Verifies containers on Debian's crun, which may be too old to be the default runtime. CONTRIBUTING.md explains
+/// how to run all suites on a newer crun.
 class CrunTest extends SharedEngineFixture {
     @ParameterizedTest(name = "{0}: {1}")
     @CsvSource({"true, 0", "nothing, 127", "/bin/nothing, 127", "/etc/hosts, 126", "/etc, 126"})

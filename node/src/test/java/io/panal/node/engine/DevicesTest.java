@@ -10,7 +10,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Tests CDI devices for containers that the stock docker client runs.
+/// Verifies Container Device Interface (CDI) devices for containers that the stock docker client runs.
 @Timeout(120)
 class DevicesTest extends SharedEngineFixture {
     private static Path directory;

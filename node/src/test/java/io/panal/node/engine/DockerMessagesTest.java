@@ -9,7 +9,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// dockerd 28.5's messages for the same client, found by bench/compare.py.
+/// Verifies that the docker client shows the same messages and output as with dockerd 28.5. `bench/compare.py`
+/// found the cases.
 @Timeout(120)
 class DockerMessagesTest extends SharedEngineFixture {
     @BeforeAll

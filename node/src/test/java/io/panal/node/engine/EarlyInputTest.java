@@ -15,7 +15,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Tests clients that send input before they receive the answer to their request: both arrive in one packet.
+/// Verifies that stdin data is not lost when a client sends the data before receiving the response to an attach or
+/// exec request. The request and the data arrive in the same packet.
 @Timeout(120)
 @RequiresRoot
 class EarlyInputTest {
@@ -46,7 +47,8 @@ class EarlyInputTest {
                 .formatted(path, upgrade, body.length(), body);
     }
 
-    /// Sends all data in one write, and reads until `expected` or the end.
+    /// Sends all data to the engine's socket in a single write, and returns the response, read until `expected`
+    /// appears or the connection ends.
     private static String sendAndReadUntil(String request, String expected) throws IOException {
         try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(host.socket()))) {
             channel.write(ByteBuffer.wrap(request.getBytes(UTF_8)));

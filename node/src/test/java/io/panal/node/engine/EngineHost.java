@@ -52,7 +52,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// An engine on a unix socket for tests, with its own containerd, busybox, and the given swarm.
+/// Runs the Engine API on a unix socket for tests, with a dedicated containerd, a busybox image, and a [Swarm]
+/// that the test supplies.
 final class EngineHost implements AutoCloseable {
     private static final Runtimes RUNTIMES = new Runtimes(Map.of("other", "/usr/sbin/runc"), Runtimes.RUNC);
 
@@ -152,7 +153,7 @@ final class EngineHost implements AutoCloseable {
         return directory.resolve("docker.sock");
     }
 
-    /// Repeats a docker command for up to a minute until its output contains `expected`.
+    /// Repeats a docker command until stdout contains `expected`, and fails the test after a minute.
     void awaitOutput(String expected, String... arguments) throws Exception {
         Instant deadline = Instant.now().plusSeconds(60);
         String response = docker.run(arguments).out();

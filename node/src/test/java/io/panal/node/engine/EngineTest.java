@@ -7,7 +7,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Tests the requests about this host with the stock docker client.
+/// Verifies the Engine API's requests about this host, such as images, volumes and pruning, with the stock docker
+/// client.
 @Timeout(120)
 class EngineTest extends SharedEngineFixture {
     @ParameterizedTest(name = "docker {0}")

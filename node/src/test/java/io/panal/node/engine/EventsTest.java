@@ -16,10 +16,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
-/// Compares `docker events` with the output of dockerd 20.10 for the same commands.
+/// Verifies `docker events` against the output of dockerd 20.10 for the same commands.
 @Timeout(120)
 class EventsTest extends SharedEngineFixture {
-    /// Returns all events since `since`.
+    /// Returns the events of a container from `since` on, without health status events.
+    ///
+    /// @param container the container's name or ID
     private static List<JsonNode> containerEvents(Instant since, String container) throws Exception {
         String id = host.docker
                 .run("inspect", "--format", "{{.Id}}", container)

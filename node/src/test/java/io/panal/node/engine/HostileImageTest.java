@@ -26,7 +26,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The author of an image may be a stranger: its links and paths lead only to its own files.
+/// Verifies that an untrusted image cannot reach the host's files through symlinks and paths, and cannot exhaust
+/// the daemon's resources.
 @Timeout(300)
 class HostileImageTest extends SharedEngineFixture {
     private static String dockerOrFail(String... arguments) throws Exception {
@@ -41,7 +42,9 @@ class HostileImageTest extends SharedEngineFixture {
         return dockerOrFail("build", "-q", context.toString());
     }
 
-    /// The names in the only volume of a new container.
+    /// Creates a container, and returns the sorted relative paths of the files in the container's only volume.
+    ///
+    /// @param create the arguments of the docker command that creates the container
     private static List<String> filesInNewVolume(String... create) throws Exception {
         Path volume = Path.of(dockerOrFail("inspect", "-f", "{{(index .Mounts 0).Source}}", dockerOrFail(create)));
         try (var files = Files.walk(volume)) {
@@ -52,7 +55,8 @@ class HostileImageTest extends SharedEngineFixture {
         }
     }
 
-    /// The host and the image both have the directory, each with a file of its own.
+    /// Verifies that a new volume is populated from the image, even if the volume's path has symlinks or `..`. The
+    /// host and the image both have the directory, each with a different file.
     @ParameterizedTest(name = "VOLUME {0}/directory")
     @CsvSource({"/absolute", "/relative", "/../../../../../../../../../..", "/"})
     void aVolumeGetsTheFilesOfTheImageAndNoneOfTheHost(String pathPrefix) throws Exception {
@@ -112,7 +116,8 @@ class HostileImageTest extends SharedEngineFixture {
         assertThat(dockerOrFail("exec", "--user", "1000", container, "id", "-u")).isEqualTo("1000");
     }
 
-    /// The host and the image both have the file, each with another id for the user.
+    /// Verifies that a symlinked `/etc/passwd` is resolved inside the image. The host and the image both have the
+    /// target file, each with a different UID for the user.
     @Test
     void usersComeFromTheImageAndNeverFromTheHost() throws Exception {
         Path both = Files.createDirectories(host.directory.resolve("accounts"));
@@ -317,7 +322,8 @@ class HostileImageTest extends SharedEngineFixture {
         dockerOrFail("rm", "-f", container);
     }
 
-    /// Each line is short, and repeats something long.
+    /// Verifies that a build limits the total size of the expanded instructions. Each repeated line is short, but
+    /// copies or expands to a long value.
     @ParameterizedTest(name = "{0}")
     @CsvSource({"ARG C=$B", "LABEL c=$B", "CMD c", "EXPOSE 1-65535", "FROM big AS big"})
     void aBuildFailsBeforeExpandedInstructionsExhaustTheMemory(String line) {
@@ -347,7 +353,11 @@ class HostileImageTest extends SharedEngineFixture {
                 .contains("at most 100 archives");
     }
 
-    /// Creates a deployer's container with an empty volume at the target.
+    /// Builds an image, and creates a container with the confinement of a deployer (a non-admin user) and an empty
+    /// volume at `target`.
+    ///
+    /// @param steps the Dockerfile instructions, separated by semicolons
+    /// @return the container's ID
     private static String createDeployersContainer(String steps, String target) throws Exception {
         String image = buildImage(steps.replace("; ", "\n"));
         String id = ContainerCreation.newId();

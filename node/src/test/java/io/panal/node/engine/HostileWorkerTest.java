@@ -24,7 +24,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// A manager's clients ask about the task `web.1`, whose node answers what it likes.
+/// Verifies that a manager validates a compromised worker's responses before relaying them. The manager's clients
+/// send requests about the task `web.1`, whose node returns forged responses.
 @Timeout(60)
 @RequiresRoot
 class HostileWorkerTest {
@@ -37,7 +38,9 @@ class HostileWorkerTest {
     private static EngineHost manager;
     private static volatile FakeWorker worker;
 
-    /// @param received what the node has received
+    /// A stream to a fake worker that returns a fixed response.
+    ///
+    /// @param received the bytes that the manager has sent to the worker, as ISO 8859-1 text
     private record FakeWorker(ByteBuffer response, StringBuffer received) implements ByteStream {
         @Override
         public Optional<byte[]> receive() {
@@ -83,7 +86,10 @@ class HostileWorkerTest {
         return "HTTP/1.1 %s\r\n%sContent-Length: %d\r\n\r\n%s".formatted(status, headers, body.length(), body);
     }
 
-    /// @param request the method and what follows the container's name, then perhaps headers
+    /// Sends a request about `web.1` to the manager, and returns the raw response that the client receives.
+    ///
+    /// @param request the method, the path after the container's name, and optional header lines
+    /// @param response the raw response of the fake worker
     private static String requestViaManager(String request, String response) throws IOException {
         return exchange(
                 request.replaceFirst(" (\\S+)", " /containers/web.1/$1 HTTP/1.1") + "\r\nConnection: close\r\n\r\n",

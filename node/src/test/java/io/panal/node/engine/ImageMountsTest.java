@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Tests mounting images into containers.
+/// Verifies mounts of the type `image`, which mount an image's files read-only into a container.
 @Timeout(120)
 class ImageMountsTest extends SharedEngineFixture {
     private static final String NAME = "reader";

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Tests what the API shows of images, and what is removed with them.
+/// Verifies how the Engine API lists, inspects, tags, commits and removes images.
 @Timeout(120)
 class ImagesTest extends SharedEngineFixture {
     @TempDir

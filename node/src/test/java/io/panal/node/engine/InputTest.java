@@ -10,7 +10,7 @@ import java.nio.channels.SocketChannel;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Tests clients' input for containers.
+/// Verifies how a client's stdin reaches containers and execs, including half-close and detaching.
 @Timeout(120)
 class InputTest extends SharedEngineFixture {
     @Test
@@ -31,8 +31,8 @@ class InputTest extends SharedEngineFixture {
         host.docker.run("rm", "-f", "half");
     }
 
-    /// Returns the terminal's output after a line was typed, up to the expected text; then drops the connection,
-    /// like a docker client that detaches.
+    /// Attaches to a container's terminal, types a line, and returns the output up to `expected`. Then drops the
+    /// connection, like a docker client that detaches.
     private static String typeAndDetach(String container, String line, String expected) throws IOException {
         try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(host.socket()))) {
             send(
@@ -78,7 +78,7 @@ class InputTest extends SharedEngineFixture {
             assertThat(readUntil(channel, "42.")).contains("42.");
             send(channel, "\u0018");
 
-            // Only the end of the stream ends this.
+            // The text never appears, so the call reads until the stream ends.
             assertThat(readUntil(channel, "no such words")).doesNotContain("42.");
         }
         assertThat(SdkCallsTest.json(SdkCallsTest.sendRequest("GET", "/exec/%s/json".formatted(id), ""))

@@ -11,10 +11,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// What a container's processes can really do, asked in containers that the stock docker client runs.
+/// Verifies the effective isolation and limits of a container's processes, by probing from inside containers that
+/// the stock docker client runs.
 @Timeout(120)
 class IsolationTest extends SharedEngineFixture {
-    /// Asks the kernel with the host's python, since busybox makes no calls by their numbers.
+    /// A Python script that makes system calls and prints each errno. Runs with the host's Python, because busybox
+    /// cannot make system calls by number.
     private static final String SYSCALL_PROBE = """
             import ctypes
             c = ctypes.CDLL(None, use_errno=True)
@@ -67,7 +69,8 @@ class IsolationTest extends SharedEngineFixture {
                 .contains("Operation not permitted");
     }
 
-    /// The same attempts succeed in a privileged container, so they are not failing for another reason.
+    /// Verifies that common escape attempts fail in a default container. The same attempts must succeed in a
+    /// privileged container, which shows that the isolation causes the failures.
     @Test
     void aContainerReachesNeitherTheHostNorOtherContainersNorTheApi() throws Exception {
         Path marker = Files.writeString(host.directory.resolve("marker"), "of the host");
@@ -175,7 +178,8 @@ class IsolationTest extends SharedEngineFixture {
         assertThat(run("--runtime io.containerd.nobody.v1", "true")).contains("containerd-shim-nobody-v1");
     }
 
-    /// Kernels without BFQ and `io.weight` have no disk weights; the API shows the weights in force.
+    /// Verifies that `--blkio-weight` is applied, or discarded with a warning. Kernels without BFQ and `io.weight`
+    /// have no disk weights; the API shows the effective weight.
     @Test
     void aDiskWeightIsAppliedOrOmittedWithAWarning() throws Exception {
         StockDocker.Outcome creation =

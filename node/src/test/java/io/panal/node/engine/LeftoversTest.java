@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// What the creation and the removal of containers leave behind, and leave out.
+/// Verifies edge cases of creating and removing containers: no leaked anonymous volumes, listing during removals,
+/// and files that a new volume omits.
 @Timeout(120)
 class LeftoversTest extends SharedEngineFixture {
     private static String create(String name, String fields) throws Exception {

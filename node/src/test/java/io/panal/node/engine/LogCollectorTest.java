@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Log collectors mount Docker's own directories and read what they find there.
+/// Verifies that container logs are found at Docker's paths, because log collectors mount Docker's directories and
+/// read the files there.
 @Timeout(300)
 class LogCollectorTest extends SharedEngineFixture {
     @Test

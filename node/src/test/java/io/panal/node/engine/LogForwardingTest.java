@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Tests forwarding containers' logs to receivers.
+/// Verifies that log drivers such as syslog, gelf and fluentd forward a container's output to a receiver.
 @Timeout(120)
 class LogForwardingTest extends SharedEngineFixture {
     private static final int TIMEOUT_MILLIS = 60_000;
@@ -83,7 +83,8 @@ class LogForwardingTest extends SharedEngineFixture {
         host.docker.run("rm", "gelf");
     }
 
-    /// The receiver does not exist yet when the container starts.
+    /// Verifies that log lines are delivered to a fluentd receiver that does not exist yet when the container
+    /// starts.
     @Test
     void fluentdReceivesLinesPrintedBeforeItStarted() throws Exception {
         int port;

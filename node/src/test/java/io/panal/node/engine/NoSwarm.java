@@ -13,7 +13,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/// The swarm membership of a node outside a swarm.
+/// A stub [Swarm] for a node that is in no swarm. Rejects every swarm operation.
 class NoSwarm implements Swarm {
     @Override
     public KeyMaker keys() {

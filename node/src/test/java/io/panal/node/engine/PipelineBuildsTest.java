@@ -30,7 +30,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 
-/// Tests builds as pipelines and libraries ask for them: other platforms, remote contexts, a bounded cache.
+/// Verifies the build features that CI pipelines and libraries use: other platforms, remote contexts, annotations,
+/// compression and a bounded cache.
 @Timeout(180)
 class PipelineBuildsTest extends SharedEngineFixture {
     private static final InetSocketAddress ANY_LOOPBACK_PORT = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
@@ -46,15 +47,17 @@ class PipelineBuildsTest extends SharedEngineFixture {
         buildx = StockDocker.withBuildx("unix://" + host.socket());
     }
 
-    /// @param line words without spaces in them
-    /// @return all that the client has printed
+    /// Runs a docker command, and asserts the exit code 0.
+    ///
+    /// @param line the arguments, separated by spaces; no argument may contain a space
+    /// @return the client's stdout followed by stderr
     private static String runOrFail(StockDocker client, String line) throws Exception {
         StockDocker.Outcome outcome = client.run(line.split(" ", -1));
         assertThat(outcome.code()).as(outcome.err()).isZero();
         return outcome.out() + outcome.err();
     }
 
-    /// @return the directory of a context with only this Dockerfile
+    /// Creates a build context that contains only the Dockerfile, and returns the context's directory.
     private Path createContext(String dockerfile) throws IOException {
         Path context = Files.createTempDirectory(directory, "context");
         Files.writeString(context.resolve("Dockerfile"), dockerfile);
@@ -247,7 +250,10 @@ class PipelineBuildsTest extends SharedEngineFixture {
         assertThat(runOrFail(host.docker, "run --rm uncached")).isEmpty();
     }
 
-    /// @param path below a repository, such as `manifests/latest`
+    /// Downloads a manifest or a blob from a registry over plain HTTP.
+    ///
+    /// @param repository the registry's host and the repository's name
+    /// @param path the path below the repository, such as `manifests/latest`
     private static byte[] fetch(String repository, String path) throws IOException {
         var address = URI.create("http://%s/%s".formatted(repository.replaceFirst("/", "/v2/"), path));
         try (InputStream in = address.toURL().openStream()) {
@@ -291,7 +297,8 @@ class PipelineBuildsTest extends SharedEngineFixture {
         }
     }
 
-    /// The base has one layer with gzip.
+    /// Verifies that the options of `--output` determine the compression and the media types of pushed layers. The
+    /// base image has a single gzip layer.
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             compression=zstd,force-compression=true,compression-level=3,oci-mediatypes=true | ZSTD ZSTD | oci

@@ -16,8 +16,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Tests requests that race with the restarts of crashing containers, and with each other. The expected answers are
-/// those of Docker 28.5.
+/// Verifies requests that race with the restarts of crashing containers, and with each other. The expected
+/// responses come from Docker 28.5.
 @Timeout(300)
 class RestartingTest extends SharedEngineFixture {
     private static String inspect(String name, String format) throws Exception {
@@ -50,7 +50,8 @@ class RestartingTest extends SharedEngineFixture {
                             return runs.resolve(name).toFile().length();
                         })
                         .toList());
-        // While this one restarts five times, each delay that the others could have had passes.
+        // While the container `clock` restarts five times, every restart delay that the stopped containers could
+        // have had expires.
         startCrashingContainer("clock", runs);
         while (runs.resolve("clock").toFile().length() < 6) {
             host.docker.run("wait", "clock");
@@ -63,7 +64,8 @@ class RestartingTest extends SharedEngineFixture {
         assertThat(host.docker.run("container", "prune", "-f").code()).isZero();
     }
 
-    /// Starts a container that adds a byte to a file at each run, and fails.
+    /// Starts a container with the restart policy `always` that appends a byte to the file `name` in `runs` at
+    /// each run, and then fails.
     private static void startCrashingContainer(String name, Path runs) throws Exception {
         String script = "echo >>/runs/%s; exit 3".formatted(name);
         var outcome = host.docker.run(
@@ -158,7 +160,8 @@ class RestartingTest extends SharedEngineFixture {
         assertThat(host.docker.run("ps", "-aq", "-f", "label=brief").out()).isEmpty();
     }
 
-    /// There are 676 pairs of words, so 150 requests choose some 16 of them twice.
+    /// Verifies that collisions of generated container names are resolved. There are 676 pairs of words, so 150
+    /// requests choose about 16 names twice.
     @Test
     void concurrentlyCreatedContainersGetDifferentNames() throws Exception {
         Callable<String> create = () -> SdkCallsTest.sendRequest("POST", "/containers/create", "{\"Image\":\"busybox\"}");

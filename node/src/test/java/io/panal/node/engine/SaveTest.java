@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tests saving and loading images with the stock docker client.
+/// Verifies `docker save` and `docker load` with the stock docker client, for current and legacy archive formats.
 @Timeout(120)
 @RequiresRoot
 class SaveTest {
@@ -63,7 +63,7 @@ class SaveTest {
         return archive;
     }
 
-    /// Two images; the second is based on the first.
+    /// Creates the images `name:1`, which is busybox, and `name:2`, which adds a layer to the first image.
     private void createTwoImages(String name) throws Exception {
         docker("tag", "busybox", name + ":1");
         Files.writeString(directory.resolve("Dockerfile"), "FROM busybox\nRUN echo text of " + name + " > /text\n");
@@ -174,15 +174,14 @@ class SaveTest {
         docker("rmi", "chained:1");
     }
 
-    /// Nothing listens there.
+    /// A repository at an address where no registry listens, so that every pull fails.
     private static final String UNREACHABLE_REPOSITORY = "127.0.0.1:1/moved";
 
-    /// Makes `moved.tar` as Docker's containerd store does: compressed layers, and an index of two platforms of
-    /// which
-    /// one is present.
+    /// Writes `moved.tar` as Docker's containerd image store does: with compressed layers, and with an index of
+    /// two platforms of which only a single platform is present.
     ///
-    /// @param name in the archive; may be empty
-    /// @param edit a command that changes the files before they are packed
+    /// @param name the image's name in the archive; may be empty
+    /// @param edit a shell command that changes the files before packing
     /// @return the digest of the index
     private String writeContainerdArchive(String name, String edit) throws Exception {
         Files.writeString(directory.resolve("text"), directory.toString());

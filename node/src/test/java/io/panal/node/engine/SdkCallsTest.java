@@ -16,18 +16,22 @@ import org.junit.jupiter.api.Timeout;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Tests programs that use the API directly: one call follows the other without a delay.
+/// Verifies the Engine API as SDKs use the API: with direct requests that follow each other without a delay.
 @Timeout(120)
 class SdkCallsTest extends SharedEngineFixture {
     private static final String NAME = "quick";
     private static final int REPETITIONS = 10;
 
-    /// @return head and body as text, with one character for each byte
+    /// Sends a request with API version 1.47 to the shared engine.
+    ///
+    /// @return the raw response with headers and body, with a character for each byte
     static String sendRequest(String method, String path, String body) throws IOException {
         return sendVersionedRequest("1.47", method, path, body);
     }
 
-    /// @param version API version
+    /// Sends a request to the shared engine's socket, and returns the raw response with a character for each byte.
+    ///
+    /// @param version the API version, such as `1.47`
     static String sendVersionedRequest(String version, String method, String path, String body) throws IOException {
         try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(host.socket()))) {
             String request = "%s /v%s%s HTTP/1.1\r\nHost: docker\r\nConnection: close\r\n"
@@ -160,7 +164,8 @@ class SdkCallsTest extends SharedEngineFixture {
         }
     }
 
-    /// Also a container that was restarted before and could be restarted again.
+    /// Verifies that a kill suppresses the restart policy, even for a container that was restarted before and
+    /// could be restarted again.
     @Test
     void aKilledContainerIsNotRestarted() throws Exception {
         assertThat(sendRequest("POST", "/containers/create?name=" + NAME, """
@@ -197,7 +202,8 @@ class SdkCallsTest extends SharedEngineFixture {
         host.docker.run("rmi", "committed");
     }
 
-    /// compose sends the empty list for `entrypoint: []`.
+    /// Verifies that an empty list clears the image's entrypoint but keeps the image's command. Compose sends the
+    /// empty list for `entrypoint: []`.
     @Test
     void anEmptyEntrypointClearsTheImagesEntrypointAndKeepsItsCommand() throws Exception {
         startContainer("true");
@@ -217,7 +223,8 @@ class SdkCallsTest extends SharedEngineFixture {
         host.docker.run("rmi", "-f", "entered");
     }
 
-    /// Clients before API 1.44 set the MAC address of the container, not of its network.
+    /// Verifies that a container-wide `MacAddress` applies to the container's network endpoint. Clients before API
+    /// 1.44 set the MAC address on the container, not on the network.
     @Test
     void aContainersMacAddressAppliesToItsNetwork() throws Exception {
         assertThat(sendRequest("POST", "/containers/create?name=" + NAME, """
@@ -230,7 +237,8 @@ class SdkCallsTest extends SharedEngineFixture {
                 .isEqualTo("02:42:ac:11:00:99");
     }
 
-    /// The start request decides how the output is sent, whatever terminal the command has.
+    /// Verifies that `Tty` in the start request decides between raw and multiplexed output, regardless of the
+    /// exec's own terminal.
     @Test
     void aShortExecsOutputIsSentInTheRequestedFormat() throws Exception {
         startContainer("sleep 99");

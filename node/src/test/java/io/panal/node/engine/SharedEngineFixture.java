@@ -5,7 +5,8 @@ import java.io.IOException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 
-/// Base class for tests that share one engine, on a host outside a swarm.
+/// The superclass of test classes whose tests share an [EngineHost] that is in no swarm. Starts the engine before
+/// each test class, and stops the engine afterwards.
 @RequiresRoot
 abstract class SharedEngineFixture {
     static EngineHost host;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Tests containers that share another's processes or memory.
+/// Verifies containers that share another container's PID namespace or IPC namespace.
 @Timeout(300)
 class SharedSpacesTest extends SharedEngineFixture {
     private static StockDocker.Outcome docker(String... words) throws Exception {

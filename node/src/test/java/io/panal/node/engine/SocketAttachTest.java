@@ -10,10 +10,10 @@ import java.nio.channels.SocketChannel;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Tests attaching over a WebSocket, like a program in a browser.
+/// Verifies attaching to a container over a WebSocket, as a program in a browser does.
 @Timeout(120)
 class SocketAttachTest extends SharedEngineFixture {
-    /// Reads until `expected`, with one character for each byte.
+    /// Reads until `expected` appears or the connection ends, and returns the data with a character for each byte.
     private static String readUntil(SocketChannel channel, String expected) throws IOException {
         var received = new StringBuilder();
         ByteBuffer piece = ByteBuffer.allocate(4096);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Tests requests about containers that are starting or restarting.
+/// Verifies Engine API requests about containers that are starting or restarting.
 @Timeout(120)
 class StartsTest extends SharedEngineFixture {
     @RepeatedTest(3)
@@ -40,7 +40,7 @@ class StartsTest extends SharedEngineFixture {
             channel.write(
                     ByteBuffer.wrap("POST /containers/begins/start HTTP/1.1\r\nHost: x\r\nContent-Length: 0\r\n\r\n"
                             .getBytes(US_ASCII)));
-            // The container's pipes are the first that is created for a start.
+            // A start creates the container's pipes first.
             while (!Files.exists(host.directory.resolve("run/containers/" + id))) {
                 Thread.onSpinWait();
             }

@@ -12,11 +12,16 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/// The docker client on the path, or otherwise the one in Debian's package, unpacked without installation.
+/// Runs the unmodified docker client against an engine. Uses the client on `PATH`, or else unpacks the client from
+/// Debian's package without installation.
 final class StockDocker {
     private static final long TIMEOUT_SECONDS = 60;
 
-    /// @param code exit code
+    /// The result of a docker command.
+    ///
+    /// @param code the exit code
+    /// @param out the text on stdout
+    /// @param err the text on stderr
     record Outcome(int code, String out, String err) {}
 
     private final String host;
@@ -37,7 +42,9 @@ final class StockDocker {
         this.program = program;
     }
 
-    /// Returns a client with the buildx plugin, which uses BuildKit's protocol.
+    /// Returns a client that builds with the buildx plugin, which uses BuildKit's protocol.
+    ///
+    /// @param host the engine's address, as in `DOCKER_HOST`
     static StockDocker withBuildx(String host) throws IOException, InterruptedException {
         Path folder = Path.of("target", "docker-buildx").toAbsolutePath();
         Files.createDirectories(folder);

@@ -22,19 +22,22 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// How the streams of containers begin and end. `StreamsIT` checks that they carry every byte.
+/// Verifies how the attach, exec and log streams of containers begin and end. `StreamsIT` verifies that the
+/// streams carry every byte.
 @Timeout(60)
 class StreamEndsTest extends SharedEngineFixture {
     private static final String ATTACH_ALL_STREAMS = "/attach?stream=1&stdin=1&stdout=1&stderr=1";
 
-    /// Opens an upgraded stream, and reads the head of its answer.
+    /// Sends a POST request that upgrades to a raw stream, and returns the connection after reading the headers of
+    /// the 101 response.
     private static SocketChannel upgrade(String path, String body) throws IOException {
         String request = "POST %s HTTP/1.1\r\nHost: docker\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n".formatted(path)
                 + "Content-Type: application/json\r\nContent-Length: %d\r\n\r\n%s".formatted(body.length(), body);
         return send(request, " 101 ");
     }
 
-    /// Sends a request, and reads the head of its answer.
+    /// Sends a raw request, asserts that the response's headers contain `status`, and returns the connection,
+    /// positioned at the body.
     private static SocketChannel send(String request, String status) throws IOException {
         SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(host.socket()));
         Channels.newOutputStream(channel).write(request.getBytes(UTF_8));
@@ -180,7 +183,7 @@ class StreamEndsTest extends SharedEngineFixture {
 
     @Test
     void theExitStatusOfARunIsSentAfterItsOutput() throws Exception {
-        // More than a socket holds, and less than the daemon does.
+        // The output is larger than a socket's buffer, and smaller than the daemon's buffer.
         host.docker.run("create", "--name", "brief", "busybox", "head", "-c", "900000", "/dev/zero");
         SocketChannel client = upgrade("/containers/brief" + ATTACH_ALL_STREAMS, "");
         SocketChannel wait = send(
@@ -214,7 +217,7 @@ class StreamEndsTest extends SharedEngineFixture {
             client.shutdownOutput().close();
         }
 
-        // The test's time limit ends this.
+        // If a thread leaks, the test's timeout ends this loop.
         while (!threadsOfClients(directory).isEmpty()) {
             Thread.sleep(50);
         }

@@ -12,7 +12,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 
-/// Tests each API version: fields that its clients need, and fields that it never had.
+/// Verifies that each Engine API version returns the fields that clients of that version need, and no fields that
+/// the version never had.
 @Timeout(120)
 class VersionsTest extends SharedEngineFixture {
     private static final String NAME = "versioned";
@@ -23,7 +24,8 @@ class VersionsTest extends SharedEngineFixture {
         return SdkCallsTest.json(response);
     }
 
-    /// Observed with Docker 28.5 for 1.51 and before; from moby's `api/docs/CHANGELOG.md` for 1.52.
+    /// Verifies the range of API versions in which each response field is present. The ranges were observed with
+    /// Docker 28.5 up to 1.51, and come from moby's `api/docs/CHANGELOG.md` for 1.52.
     @ParameterizedTest(name = "{0} {1}: since 1.{2}, until 1.{3}")
     @CsvSource(delimiter = '|', textBlock = """
             /images/busybox/json        | /VirtualSize                        |    | 43

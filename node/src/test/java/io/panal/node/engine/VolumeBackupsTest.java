@@ -35,7 +35,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Backs up the volumes of real containers with the host's restic, or with the one that `PANAL_TEST_RESTIC` names.
+/// Tests backup and restore of real containers' volumes, with the host's restic or with the program in the
+/// environment variable `PANAL_TEST_RESTIC`.
 @Timeout(300)
 class VolumeBackupsTest extends SharedEngineFixture {
     private static final String RESTIC = System.getenv().getOrDefault("PANAL_TEST_RESTIC", "restic");
@@ -52,7 +53,7 @@ class VolumeBackupsTest extends SharedEngineFixture {
         backups = backups(resticSetup(RESTIC, 45));
     }
 
-    /// In base 64.
+    /// Returns the Base64-encoded content of a secret that configures a restic repository.
     private static String repositorySecret(String location, String password) {
         return Base64.getEncoder().encodeToString("""
                 RESTIC_REPOSITORY=%s
@@ -79,7 +80,9 @@ class VolumeBackupsTest extends SharedEngineFixture {
         return VolumeSettings.of(labels);
     }
 
-    /// Starts a container with a volume of its name at `/v`.
+    /// Starts a container that runs the script, with a volume of the same name mounted at `/v`.
+    ///
+    /// @return the volume's data directory on the host
     private static Path startContainer(String name, String script) throws Exception {
         assertThat(host.docker
                         .run("run", "-d", "--name", name, "-v", name + ":/v", "busybox", "sh", "-c", script)
@@ -194,7 +197,10 @@ class VolumeBackupsTest extends SharedEngineFixture {
         assertThat(host.docker.run("top", "hanging").out()).containsOnlyOnce("sleep 1000");
     }
 
-    /// Starts a container whose mount has a label of Panal, as a task's does. Only Compose may do that.
+    /// Starts a container whose volume mount has an `io.panal.` label, like a task's mount. The container poses as
+    /// a Compose container, because only Compose may set such labels.
+    ///
+    /// @return the volume's data directory on the host
     private static Path startWithMountLabel(String name, String volume, String label) throws Exception {
         String mount = "type=volume,src=%s,dst=/v,volume-label=io.panal.%s".formatted(volume, label);
         assertThat(host.docker
@@ -315,7 +321,7 @@ class VolumeBackupsTest extends SharedEngineFixture {
         Files.writeString(outside.resolve("marker"), "host");
         Files.writeString(data.resolve("marker"), "volume");
         Files.createSymbolicLink(data.resolve("swapped"), outside);
-        // In restic's place: it has seen a directory, which is a link by the time that it reads a file in it.
+        // A fake restic simulates a race: a directory has become a symlink by the time a file inside is read.
         Path reader = Files.writeString(host.directory.resolve("reader"), """
                 #!/bin/sh
                 case $* in *snapshots*) echo [];; *--tag*) cat _data/marker _data/swapped/marker >%s/read; exit 1; esac
@@ -329,7 +335,9 @@ class VolumeBackupsTest extends SharedEngineFixture {
         assertThat(host.directory.resolve("read")).hasContent("volume");
     }
 
-    /// Restores with a script in restic's place, which runs in the target as a forged snapshot would.
+    /// Restores with a fake restic that runs the script in the target directory, to simulate a malicious snapshot.
+    ///
+    /// @return the restored data directory
     private static Path restoreForgedSnapshot(String method, String script) throws Exception {
         Path program = Files.writeString(host.directory.resolve("forger"), """
                 #!/bin/sh
@@ -372,7 +380,7 @@ class VolumeBackupsTest extends SharedEngineFixture {
             while (host.containers.healthCheckCount() == before) {
                 Thread.yield();
             }
-            // Each round meets the next check at another point.
+            // Each round pauses at a different point of the next health check.
             LockSupport.parkNanos(round * 5_000_000L);
             host.containers.pause(id);
             host.containers.resume(id);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Tests volumes with options, and parts of volumes, with the stock docker client.
+/// Tests volumes with driver options, and subpath mounts, through the stock Docker client.
 @Timeout(300)
 class VolumeOptionsTest extends SharedEngineFixture {
     private static StockDocker.Outcome docker(String... words) throws Exception {

@@ -18,11 +18,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/// Tests the wire format of health queries to the leader, including compatibility with release 0.2.0.
 class HealthRequestTest {
     private static final List<Problem> PROBLEMS =
             Problems.ofNode(Problem.Subject.SWARM, List.of(Condition.warning(Condition.Kind.DISK, "full", "free it")));
 
-    /// That of release 0.2.0.
+    /// The reply to a health query in the wire format of release 0.2.0.
     record PreviousReply(boolean isUnderstood, List<Problem> problems, String error) {}
 
     private static byte[] respondAsPreviousRelease(byte[] request) {

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/// Tests which volumes the task of a deployer (a non-admin user) may mount.
 class ContainerVolumesTest {
     private static ContainerSpec.Mount mount(String name) {
         String json = """

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/// Tests the parsing and validation of a container's security options, masked paths, limits and devices.
 class SecurityOptionsTest {
     private static HostConfig parseHostConfig(String text) {
         return HostRequests.read(text.replace('\'', '"'), HostConfig.class).body();

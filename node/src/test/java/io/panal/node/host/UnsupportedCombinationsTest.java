@@ -9,6 +9,7 @@ import io.panal.core.host.CreateContainer;
 import io.panal.core.host.HostConfig;
 import org.junit.jupiter.api.Test;
 
+/// Tests which options of a container create request are rejected, and which cause only a warning.
 class UnsupportedCombinationsTest {
     private static CreateContainer body(String text) {
         return HostRequests.readContainerCreate(text.replace('\'', '"'), 47).body();

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tests the answers to invited hosts with the programs that these use.
+/// Tests the server behind `panal swarm invite` with curl and wget, the clients that invited hosts use.
 @Timeout(60)
 @RequiresPrograms("curl")
 class InvitationsTest {
@@ -163,7 +163,10 @@ class InvitationsTest {
                 .isNotZero();
     }
 
-    /// @param next the swarm's token; empty for a node that was demoted or has left
+    /// Verifies that an invitation stays invalid once the join token has changed or the node is no longer a
+    /// manager.
+    ///
+    /// @param next the swarm's new join token; empty for a node that was demoted or has left
     @ParameterizedTest
     @ValueSource(strings = {"TOKEN-2", ""})
     void anInvitationIsPermanentlyRevokedByTokenRotationOrDemotion(String next) throws Exception {

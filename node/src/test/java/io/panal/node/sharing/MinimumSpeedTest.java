@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
+/// Tests that [MinimumSpeed] aborts a stalled image transfer but tolerates a slow link.
 class MinimumSpeedTest {
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
 

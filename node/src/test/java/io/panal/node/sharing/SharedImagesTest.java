@@ -46,10 +46,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/// Tests peer-to-peer image sharing between nodes that each run a real containerd.
 @Timeout(120)
 @RequiresRoot
 class SharedImagesTest {
-    /// No node answers at this address.
+    /// An image name whose registry address is unreachable.
     private static final String UNREACHABLE_IMAGE = "127.0.0.1:1/app";
 
     @TempDir
@@ -130,7 +131,7 @@ class SharedImagesTest {
 
             assertImageComplete(worker, image, worker.images.ensure(desired));
             assertThat(manager.images.ensure(desired)).isEqualTo(UNREACHABLE_IMAGE + ":latest");
-            // The next build meets another image under its tag.
+            // For the next build, the worker already has a different image under the same tag.
             worker.build(UNREACHABLE_IMAGE, 8, 1);
         }
     }
@@ -149,7 +150,8 @@ class SharedImagesTest {
                 .hasMessageContaining("No such image");
     }
 
-    /// A container's connections have its node's address.
+    /// Verifies that a node can fetch an image despite many idle connections from the node's own address.
+    /// Connections from a container have the node's source address.
     @ParameterizedTest
     @ValueSource(ints = {20, 600})
     void idleConnectionsFromItsOwnAddressDoNotCutANodeOff(int count) throws Exception {
@@ -177,7 +179,9 @@ class SharedImagesTest {
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), folder.resolve("registry"));
     }
 
-    /// @return the image, which is now on this node and in the registry
+    /// Builds an image on a node, and pushes the image to the registry in `name`.
+    ///
+    /// @return the image, which is now on the node and in the registry
     private StoredImage buildAndPush(SharingCluster.Member builder, String name) throws Exception {
         StoredImage image = builder.build(name);
         Descriptor pushed =
@@ -243,7 +247,8 @@ class SharedImagesTest {
         }
     }
 
-    /// Holds one layer back until `meanwhile` returns, which may change its bytes.
+    /// An image origin that delays the layer `late` until the callback `meanwhile` returns. The callback may
+    /// corrupt the layer's bytes.
     private record DelayedLayerOrigin(Origin real, ImageLayer late, ThrowingConsumer<byte[]> meanwhile) implements Origin {
         @Override
         public InputStream blob(Descriptor blob, long offset) throws IOException {
@@ -275,7 +280,8 @@ class SharedImagesTest {
         }
     }
 
-    /// Its first layer has wrong bytes, its second is incomplete, and its third is missing.
+    /// Verifies that a node falls back to the registry for layers that a peer cannot supply. The peer's first
+    /// layer is corrupt, the second is truncated, and the third is missing.
     @Test
     void missingPiecesAreFetchedFromTheRegistry() throws Exception {
         try (RegistryServer registry = startRegistry()) {

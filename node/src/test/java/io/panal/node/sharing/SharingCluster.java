@@ -65,7 +65,7 @@ import java.util.stream.Stream;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Several nodes with a containerd each, and the leader's actor for sharing images.
+/// Runs a test cluster for image sharing: several nodes with a containerd each, and the leader's sharing actor.
 final class SharingCluster implements AutoCloseable {
     static final int LAYER_BYTES = 3 << 20;
     private static final int LAYERS = 3;
@@ -105,7 +105,7 @@ final class SharingCluster implements AutoCloseable {
                 Credentials.of(key.getPrivate(), Pem.text(List.of(certificate)), ca.certificateText()));
     }
 
-    /// Makes all members run the image.
+    /// Assigns a task with the image to every node of the test cluster.
     void assignImage(String image) {
         assignImage(new TaskImage(image, "", ""));
     }
@@ -125,7 +125,7 @@ final class SharingCluster implements AutoCloseable {
         }
     }
 
-    /// Adds a service without tasks that was updated from one image to another.
+    /// Adds a service without tasks that was updated from the image `previous` to `image`.
     void deploy(String previous, String image) {
         Function<String, ServiceSpec> spec = name -> Codec.JSON.read(
                 "{\"Name\":\"app\",\"TaskTemplate\":{\"ContainerSpec\":{\"Image\":\"%s\"}}}"
@@ -136,9 +136,9 @@ final class SharingCluster implements AutoCloseable {
                 .withUpdatedSpec(spec.apply(image), REVISION)));
     }
 
-    /// Opens the swarm's own registry on a member.
+    /// Enables the swarm's built-in registry on a node.
     ///
-    /// @param keeper an empty one closes the registry
+    /// @param keeper the ID of the node that hosts the registry; empty to disable the registry
     void setRegistryNode(String keeper) {
         ObjectNode labelled = (ObjectNode) Codec.JSON.tree(ClusterSpec.DEFAULT);
         labelled.putObject("Labels").put(ClusterSpec.REGISTRY, keeper);
@@ -159,7 +159,7 @@ final class SharingCluster implements AutoCloseable {
         return join(id, NodeRole.WORKER);
     }
 
-    /// Changes a node's role in the swarm's state, but not in its certificate.
+    /// Demotes a node to worker in the cluster state, and leaves the node's certificate unchanged.
     void demote(String id) {
         put(new Change.Put(view.nodes().require(new Id<>(id)).withRole(Node.Role.WORKER)));
     }
@@ -181,7 +181,7 @@ final class SharingCluster implements AutoCloseable {
         return member;
     }
 
-    /// How often the leader has let a node fetch a piece from the registry.
+    /// Returns how often the leader has permitted a node to fetch the piece from the registry instead of a peer.
     long registryFetchCount(String piece) {
         return deliveredEffects.stream()
                 .filter(effect -> effect.message() instanceof LeaderImageMessage.Source source
@@ -198,7 +198,7 @@ final class SharingCluster implements AutoCloseable {
         final TaskImages images;
         final SwarmRegistry registry;
         final List<String> pieceRequests = new CopyOnWriteArrayList<>();
-        /// The port for other nodes.
+        /// The port on which this node serves images to other nodes.
         volatile int port;
 
         private final ContainerdProcess process;
@@ -222,12 +222,14 @@ final class SharingCluster implements AutoCloseable {
             registries.setOwnRegistry(registry);
         }
 
-        /// Creates an image with some layers that cannot be compressed.
+        /// Creates an image of three incompressible layers on this node.
         StoredImage build(String name) throws IOException {
             return build(name, 0, LAYERS);
         }
 
-        /// @param first the number of the lowest layer, which decides its content
+        /// Creates an image of `count` incompressible layers on this node.
+        ///
+        /// @param first the number of the lowest layer; a layer's number seeds the layer's content
         StoredImage build(String name, int first, int count) throws IOException {
             try (ImageImport making = store.beginImport()) {
                 List<ImageLayer> layers = new ArrayList<>();
@@ -254,7 +256,8 @@ final class SharingCluster implements AutoCloseable {
             }
         }
 
-        /// How many files of [#build]'s layers lie on this node's disk. `find` passes over files that vanish.
+        /// Counts the unpacked files of [#build]'s layers on this node's disk. Uses `find`, which tolerates
+        /// files that vanish during the scan.
         int countUnpackedFiles() throws IOException {
             Process find = new ProcessBuilder("find", directory.toString(), "-path", "*/snapshots/*/file-*").start();
             return find.inputReader().readAllLines().size();
@@ -269,7 +272,7 @@ final class SharingCluster implements AutoCloseable {
             }
         }
 
-        /// The file in which containerd stores a blob.
+        /// Returns the file in which containerd stores the blob with the digest.
         Path blobFile(String digest) throws IOException {
             try (Stream<Path> files = Files.walk(directory.resolve("data"))) {
                 return files.filter(file -> file.endsWith(Path.of("sha256", digest.substring("sha256:".length()))))

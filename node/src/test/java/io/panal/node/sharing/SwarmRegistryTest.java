@@ -35,7 +35,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Tests the swarm's own registry with three nodes.
+/// Tests the swarm's built-in registry with up to three nodes.
 @Timeout(120)
 @RequiresRoot
 class SwarmRegistryTest {

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/// Tests the parsing and defaults of listen, advertise and manager addresses.
 class NodeAddressesTest {
     @Test
     void managersWithoutAPortGetTheDefaultPort() throws Exception {

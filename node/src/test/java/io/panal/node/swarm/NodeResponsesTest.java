@@ -10,6 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
+/// Tests that a malformed response from another node causes an `IOException`.
 class NodeResponsesTest {
     @ParameterizedTest
     @ValueSource(strings = {"7", "{\"Backups\":7}", "{\"Backups\":[null]}", "{\"Backups\":[{}]}"})

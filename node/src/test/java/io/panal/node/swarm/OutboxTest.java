@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/// Tests the order and the size limit of a node's queue of messages to the leader.
 @Timeout(120)
 class OutboxTest {
     private static final Upward MEGABYTE = new Upward.Drops(List.of(new Id<>("x".repeat(1 << 20))));

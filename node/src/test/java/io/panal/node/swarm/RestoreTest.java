@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+/// Tests how a [SwarmNode] restores swarm membership from disk when the daemon starts.
 @Timeout(60)
 class RestoreTest {
     @TempDir

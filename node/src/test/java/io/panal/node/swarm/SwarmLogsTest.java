@@ -21,8 +21,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Tests the wire format in which nodes send service log lines to a manager.
 class SwarmLogsTest {
-    /// Only an `IOException` makes `docker service logs` say that its output is incomplete.
+    /// Verifies that a malformed log line causes an `IOException`. Only that exception makes `docker service logs`
+    /// report incomplete output.
     @ParameterizedTest(name = "{0} bytes, second {1}")
     @CsvSource({"9, 0", "100000, 0", "20, 9223372036854775807", "20, -9223372036854775807"})
     void aMalformedLineFailsTheLog(int bytes, long second) {

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
+/// Tests the hour-long history of a node's CPU and memory usage, and the aggregation across nodes.
 class UsageHistoryTest {
     private static final Owner WEB = new Owner("web", "shop");
     private static final Owner DB = new Owner("db", "shop");

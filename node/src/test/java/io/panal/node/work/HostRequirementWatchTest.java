@@ -12,6 +12,7 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/// Tests that a hanging check of a host requirement, such as a bind source on NFS, blocks no other check.
 class HostRequirementWatchTest {
     @Test
     @Timeout(60)

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Tests the translation of the leader's network orders into a node's network plans.
 class NetworkPlansTest {
     private static String firstBackendOn(String nodeAddress) {
         List<NetworkOrders.Backend> backends = List.of(

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
+/// Tests the concurrency limit for creating and starting containers, and the priority of starts.
 class PrioritySemaphoreTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
@@ -101,7 +102,7 @@ class PrioritySemaphoreTest {
         }
     }
 
-    /// Waits until a thread is waiting.
+    /// Starts a thread that runs the action, and returns the thread once the action blocks.
     private static Thread startBlockedThread(InterruptibleAction action) throws InterruptedException {
         Thread thread = Thread.ofPlatform().daemon().start(() -> runUntilInterrupted(action));
         Instant deadline = Instant.now().plus(TIMEOUT);

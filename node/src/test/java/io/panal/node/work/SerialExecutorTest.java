@@ -11,6 +11,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
+/// Tests the execution order and the shutdown of [SerialExecutor].
 class SerialExecutorTest {
     private final List<String> done = new CopyOnWriteArrayList<>();
 

@@ -25,6 +25,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/// Tests how a task's secrets and packed files are written to disk, with names, owners and modes.
 class TaskFilesTest {
     private final TaskFiles files;
 

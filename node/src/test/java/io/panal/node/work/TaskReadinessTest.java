@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
+/// Tests the wait for a new task to listen on the ports on which the service's other tasks accept connections.
 class TaskReadinessTest {
     private static final Id<Service> SERVICE = new Id<>("web");
     private static final Id<Task> SELF = new Id<>("new");
@@ -103,7 +104,8 @@ class TaskReadinessTest {
         }
     }
 
-    /// For example when the daemon ends; the task continues, and the next daemon checks it again.
+    /// Verifies that the wait for readiness can be interrupted, for example when the daemon exits. The task keeps
+    /// running, and the next daemon repeats the check.
     @Test
     void waitingCanBeInterrupted() throws Exception {
         try (ServerSocketChannel other = ServerSocketChannel.open().bind(new InetSocketAddress("127.0.0.2", 0))) {

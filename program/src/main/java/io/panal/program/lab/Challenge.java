@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
-/// The lab's last exercise: build your own images, push them to a registry in the swarm, deploy a stack of three
-/// services, scale and update it, and lose a machine.
+/// Runs the lab's final exercise: builds images, pushes the images to a registry in the swarm, deploys a stack of
+/// three services, scales and updates the stack, and kills a machine.
 ///
 /// Each step runs the command that a student would type, in a shell with the docker client.
 final class Challenge {
@@ -22,12 +22,13 @@ final class Challenge {
     private static final String BACKEND = "challenge_backend";
     private static final String ROUTE_HOSTNAME = "greetings.test";
     private static final int PORT = 8080;
-    /// The last lines of a command's output; some clients print advice first.
+    /// The number of lines printed from the end of a command's output. Some clients print advice first.
     private static final int OUTPUT_TAIL_LINES = 8;
     private static final Map<String, String> GREETINGS = new TreeMap<>(
             Map.of("de", "Hallo, Welt!", "en", "Hello, world!", "es", "¡Hola, mundo!", "fr", "Bonjour, le monde !"));
     private static final Duration TIMEOUT = Duration.ofMinutes(4);
-    /// Each look starts programs, which take processor time from the tasks that are awaited.
+    /// The interval between polls, which is long because each poll starts programs that take CPU time from the
+    /// awaited tasks.
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     private final LabSettings site;
@@ -53,7 +54,7 @@ final class Challenge {
                 site.storage().toString());
     }
 
-    /// Creates the lab if necessary, and runs the exercise in it.
+    /// Creates the lab if necessary, runs the exercise, and returns the exit code.
     static int run(LabSettings site) throws CommandFailure, IOException {
         Path directory = Path.of(site.session().variable("PANAL_LAUNCHER"), "examples", "challenge");
         if (!Files.exists(directory.resolve("compose.yaml"))) {
@@ -129,7 +130,8 @@ final class Challenge {
         }
     }
 
-    /// A request to the frontend, which asks a backend, which asks the database.
+    /// Waits until the example stack serves a version, and requests each greeting. A request passes through the
+    /// frontend, a backend and the database.
     private void verifyGreetings(String address, int version) throws CommandFailure {
         String url = "http://%s:%d/api/greetings".formatted(address, PORT);
         pollUntil(
@@ -165,7 +167,8 @@ final class Challenge {
         runAndPrint("panal machine start " + victim);
     }
 
-    /// The frontend's label gives it a name, and the swarm's own authority a certificate.
+    /// Requests a greeting over HTTPS by hostname. The frontend's label defines the hostname, and the swarm's own
+    /// CA issues the certificate.
     private void verifyHttpsRoute(String address) throws CommandFailure {
         console.beginStep("14. Reach the frontend at https://" + ROUTE_HOSTNAME);
         runAndPrint("panal route ls");
@@ -193,6 +196,7 @@ final class Challenge {
         return LabCommands.requireSuccess(runShell(line), line);
     }
 
+    /// Repeats a shell command until the output matches, and fails on timeout.
     private void pollUntil(String description, String line, Predicate<String> matches) throws CommandFailure {
         Deadline deadline = Deadline.after(TIMEOUT);
         LabCommands.CommandResult result = runShell(line);

@@ -4,7 +4,7 @@ import io.panal.kernel.time.Stopwatch;
 import java.io.PrintStream;
 import java.util.Locale;
 
-/// Prints each step of the lab, the command that a user would type for it, and how long it took.
+/// Prints each step of the lab, with the command that a user would type and the time taken.
 final class Console {
     private static final String BOLD = "\u001b[1m";
     private static final String DIM = "\u001b[2m";
@@ -28,7 +28,7 @@ final class Console {
         println(terminal ? BOLD + title + PLAIN : title);
     }
 
-    /// Prints a command that a user would type.
+    /// Prints a command that a user would type, behind a shell prompt.
     void printCommand(String line) {
         println(terminal ? "  " + DIM + "$ " + PLAIN + line : "  $ " + line);
     }

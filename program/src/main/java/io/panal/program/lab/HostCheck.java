@@ -9,7 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Checks whether this host supports machines. For each missing part it says what to do.
+/// Checks that this host can run the lab's machines: root, cgroups and the required programs. Reports a remedy for
+/// each missing part.
 final class HostCheck {
     private static final Path CGROUP = Path.of("/sys/fs/cgroup");
     private static final List<String> CONTROLLERS = List.of("cpu", "memory", "pids");

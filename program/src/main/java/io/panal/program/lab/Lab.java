@@ -14,7 +14,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 
-/// The lab's steps. Each first checks what exists, so a second run is fast and completes an interrupted one.
+/// Creates, shows and removes the lab's six machines, swarm and nginx service. Each step first checks the existing
+/// state, so a second run is fast and completes an interrupted run.
 final class Lab {
     static final String SERVICE = "nginx_server";
     static final int PORT = 8000;
@@ -190,8 +191,9 @@ final class Lab {
         return dockerOn(name, "swarm", "join", "--token", token, firstAddress() + ":2377");
     }
 
-    /// An action on one machine.
+    /// An action on one of the lab's machines, which can run in parallel for several machines.
     private interface MachineAction {
+        /// Runs the action on a machine, and returns the command's output.
         String runOn(String machine) throws CommandFailure;
     }
 

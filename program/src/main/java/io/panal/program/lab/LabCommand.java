@@ -8,7 +8,7 @@ import io.panal.client.session.CommandFailure;
 import java.io.IOException;
 import java.util.List;
 
-/// `panal lab`, `panal lab challenge`, `stop`, `start`, `status` and `rm`.
+/// Implements `panal lab`, with the subcommands `challenge`, `stop`, `start`, `status` and `rm`.
 public final class LabCommand implements Subcommand.Action {
     private static final String OPTIONS = """
             --cidr string   Network of the machines, given as this host's address in it (default "192.168.66.1/24")
@@ -21,6 +21,7 @@ public final class LabCommand implements Subcommand.Action {
 
     private LabCommand() {}
 
+    /// Returns the definition of `panal lab` for the command line.
     public static Subcommand command() {
         return new Subcommand.Leaf(
                 CommandUsage.of(

@@ -13,12 +13,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Runs panal's own commands, with or without a machine.
+/// Runs Panal's CLI commands inside this process for the lab, on this host or against a machine's daemon.
 final class LabCommands {
     private static final List<Subcommand> EXTRA_COMMANDS = List.of(MachineCommand.command());
 
-    /// @param status exit status of the command
-    /// @param output both output streams, in their order
+    /// The result of a finished command.
+    ///
+    /// @param status the exit status
+    /// @param output the interleaved stdout and stderr
     record CommandResult(int status, String output) {
         boolean isSuccess() {
             return status == 0;
@@ -27,7 +29,7 @@ final class LabCommands {
 
     private LabCommands() {}
 
-    /// Runs `panal machine ...` on this host.
+    /// Runs `panal machine ...` on this host, with the lab's storage path.
     static CommandResult machine(LabSettings site, List<String> words) {
         List<String> line = new java.util.ArrayList<>(List.of("machine"));
         line.addAll(words);
@@ -35,7 +37,7 @@ final class LabCommands {
         return run(site, line, Map.of());
     }
 
-    /// Runs a docker command on a machine's daemon.
+    /// Runs a docker command against a machine's daemon, over TLS.
     static CommandResult docker(LabSettings site, String machine, String address, String... words) {
         return run(
                 site,
@@ -49,7 +51,10 @@ final class LabCommands {
                         site.storage().resolve("machines").resolve(machine).toString()));
     }
 
-    /// The output of a command that must succeed.
+    /// Returns the output of a command that must have succeeded.
+    ///
+    /// @param description the description of the step, for the error message
+    /// @throws CommandFailure if the exit status is not 0
     static String requireSuccess(CommandResult result, String description) throws CommandFailure {
         if (!result.isSuccess()) {
             throw CommandFailure.because(

@@ -8,10 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
-/// Switches the lab's machines off and on, without changing the swarm and its services.
+/// Stops and starts the lab's machines, without changing the swarm or the services.
 record LabPower(LabSettings site) {
     private static final Duration STALL_TIMEOUT = Duration.ofMinutes(1);
-    /// Each look costs a TLS handshake on both sides, on processors that the machines need.
+    /// The interval between polls of `node ls`. Each poll costs a TLS handshake on both sides, on CPUs that the
+    /// machines need.
     private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
 
     int stop() throws CommandFailure {
@@ -27,7 +28,8 @@ record LabPower(LabSettings site) {
         return 0;
     }
 
-    /// Returns when the swarm has a leader and all nodes are ready.
+    /// Starts the registry and the stopped machines, and waits until the swarm has a leader and all nodes are
+    /// ready.
     int start() throws CommandFailure, IOException {
         List<String> stopped = machinesInState("Stopped");
         boolean _ = new RegistryProcess(site).start();

@@ -6,13 +6,15 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
-/// Waits until a machine's daemon answers and knows whether it is in a swarm. A machine that was just created or
-/// started, perhaps by an interrupted run of the lab, may need some time.
+/// Waits until a machine's daemon responds with a swarm state other than `pending`. A machine that was just
+/// created or started, perhaps by an interrupted run of the lab, may need some time.
 record LabReadiness(Supplier<LabCommands.CommandResult> swarmStateQuery) {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
-    /// @throws CommandFailure if this takes too long, with the client's last message
+    /// Polls the machine's daemon for at most a minute.
+    ///
+    /// @throws CommandFailure with the client's last message, if the daemon does not respond in time
     void await(String machine) throws CommandFailure {
         Deadline deadline = Deadline.after(TIMEOUT);
         LabCommands.CommandResult result = swarmStateQuery.get();

@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// The places and settings of a lab.
+/// The directories, network and options of a lab.
 ///
 /// @param home the directory of the installed program
-/// @param storage where its machines are stored
-/// @param cidr the machines' network, given as this host's address in it
+/// @param storage the directory of the lab's machines
+/// @param cidr the machines' network, written as this host's address in that network
 /// @param options the options of `panal machine create`
 record LabSettings(Path home, Path storage, String cidr, List<String> options, boolean quiet, Session session) {
     static final List<String> MANAGERS = IntStream.rangeClosed(1, 3)
@@ -24,7 +24,7 @@ record LabSettings(Path home, Path storage, String cidr, List<String> options, b
             .mapToObj(i -> "docker-swarm-worker-" + i)
             .toList();
     static final int REGISTRY_PORT = 5000;
-    /// Images built from Debian's packages; they outlive the lab.
+    /// The directory of the images built from Debian's packages, which outlives the lab.
     static final Path CACHE = Path.of("/var/cache/panal/images");
     static final String DEFAULT_STORAGE = "/var/lib/panal-machines";
     static final String DEFAULT_CIDR = "192.168.66.1/24";
@@ -49,7 +49,7 @@ record LabSettings(Path home, Path storage, String cidr, List<String> options, b
         return arguments.has("cidr") ? requested : requested.withExistingCidr();
     }
 
-    /// The same site with the network of existing machines, so that users need not repeat `--cidr`.
+    /// Returns the settings with the network of the existing machines, so that users need not repeat `--cidr`.
     private LabSettings withExistingCidr() {
         for (String name : machines()) {
             LabCommands.CommandResult result = LabCommands.machine(this, List.of("inspect", "-f", "{{.Driver.HostOnlyCIDR}}", name));
@@ -70,7 +70,7 @@ record LabSettings(Path home, Path storage, String cidr, List<String> options, b
         return Stream.concat(MANAGERS.stream(), WORKERS.stream()).toList();
     }
 
-    /// This host's address in the machines' network.
+    /// Returns this host's IP address in the machines' network.
     String address() {
         int slash = cidr.indexOf('/');
         return slash < 0 ? cidr : cidr.substring(0, slash);
@@ -80,12 +80,13 @@ record LabSettings(Path home, Path storage, String cidr, List<String> options, b
         return address() + ":" + REGISTRY_PORT;
     }
 
-    /// The registry's address as a mirror of the public registry.
+    /// Returns the URL of the lab's registry, for use as a mirror of Docker Hub.
     String mirror() {
         return "http://" + registry();
     }
 
-    /// The commands that a user's shell needs first, so that the printed commands work in it.
+    /// Returns the commands, such as `export PATH`, that a user's shell needs before the lab's printed commands
+    /// work.
     List<String> shellSetupCommands() {
         List<String> lines = new ArrayList<>();
         if (!session.variable("SUDO_USER").isEmpty()) {
@@ -106,7 +107,7 @@ record LabSettings(Path home, Path storage, String cidr, List<String> options, b
         return lines;
     }
 
-    /// The directory that is removed with the lab.
+    /// Returns the lab's working directory, which is deleted with the lab.
     Path directory() {
         return storage.resolveSibling(storage.getFileName() + "-lab");
     }

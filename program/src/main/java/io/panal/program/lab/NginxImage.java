@@ -13,15 +13,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// The lab's nginx image. The lab's mirror downloads it, or builds it from Debian's packages if no public registry
-/// answers.
+/// Provides the lab's nginx image. The lab's mirror downloads the image, or builds the image from Debian's
+/// packages if no public registry responds.
 record NginxImage(LabSettings site) {
     private static final String NAME = "nginx";
     private static final String DESCRIPTION_ANNOTATION = "org.opencontainers.image.description";
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
     private static final Duration REMINDER_INTERVAL = Duration.ofSeconds(20);
 
-    /// Waits until the mirror has the image.
+    /// Waits until the lab's mirror has the nginx image.
     ///
     /// @return the image's name for `service create`
     String fetch(Consumer<String> progress) throws IOException {

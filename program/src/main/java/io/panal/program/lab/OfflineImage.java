@@ -13,15 +13,16 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// Makes the lab's nginx ahead of its time, if the public registry does not answer.
+/// Builds the lab's nginx image in advance, if the public registry does not respond.
 ///
-/// The launcher runs this on the core that the class caches leave idle. After a failure, the lab's own step tries
-/// again and says why.
+/// The launcher runs this program on the CPU core that is idle while the class caches are built. After a failure,
+/// the lab's own step retries and reports the reason.
 public final class OfflineImage {
     private static final int REGISTRY_TIMEOUT_SECONDS = 5;
 
     private OfflineImage() {}
 
+    /// Builds the nginx image from Debian's packages into the cache, unless Docker Hub is reachable.
     public static void main(String[] args) throws IOException, InterruptedException {
         boolean _ = OpenSsl.use();
         if (isOffline()) {

@@ -8,7 +8,8 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
-/// Requests the page from every machine's address, wherever the tasks run.
+/// Requests the nginx page from every machine's address, to show that the published port works wherever the tasks
+/// run.
 record PageRequests(LabSettings site, Map<String, String> addresses, Console console) {
     private static final int TIMEOUT_MILLIS = 10_000;
 

@@ -26,13 +26,15 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
-/// The lab's registry: a process on this host that outlives the command that started it.
+/// Starts and stops the lab's image registry: a background process on this host that outlives the `panal lab`
+/// command.
 record RegistryProcess(LabSettings site) {
     private static final Duration STALL_TIMEOUT = Duration.ofSeconds(20);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
     private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(500);
 
-    /// The process runs `panal lab registry ADDRESS DIRECTORY`.
+    /// Runs the registry until the process is terminated. This is the entry point of
+    /// `panal lab registry ADDRESS DIRECTORY`.
     static int serve(List<String> words) throws CommandFailure, IOException {
         if (words.size() != 3) {
             throw CommandFailure.because("panal lab registry: ADDRESS:PORT and a directory are needed");
@@ -55,9 +57,9 @@ record RegistryProcess(LabSettings site) {
         }
     }
 
-    /// Starts the registry unless it is running.
+    /// Starts the registry's process unless already running, and waits until the port accepts connections.
     ///
-    /// @return whether it was started now
+    /// @return whether a new process was started
     boolean start() throws CommandFailure, IOException {
         Optional<ProcessHandle> running = findProcess();
         if (running.isPresent()
@@ -88,7 +90,9 @@ record RegistryProcess(LabSettings site) {
         return true;
     }
 
-    /// @return false if it has ended or makes no progress
+    /// Waits until the registry accepts connections.
+    ///
+    /// @return false if the process has exited or makes no progress
     private boolean awaitListening(ProcessHandle process) {
         var timeout = new ProgressTimeout(STALL_TIMEOUT, System::nanoTime);
         while (!isListening()) {
@@ -132,8 +136,8 @@ record RegistryProcess(LabSettings site) {
         return site.directory().resolve("registry").toString();
     }
 
-    /// Finds the process by its command line, because an interrupted start has not stored its id. The address does
-    /// not matter, because `lab rm` does not know it.
+    /// Finds the registry's process by command line, because an interrupted start has stored no PID. The address
+    /// is ignored, because `lab rm` does not have the address.
     private Optional<ProcessHandle> findProcess() {
         String start = toProcCmdline(List.of("", "lab", "registry"));
         String end = toProcCmdline(List.of("", directory()));
@@ -146,7 +150,7 @@ record RegistryProcess(LabSettings site) {
         }
     }
 
-    /// The words in the kernel's format for command lines.
+    /// Joins arguments in the format of `/proc/PID/cmdline`, each terminated by a zero byte.
     private static String toProcCmdline(List<String> words) {
         return String.join("\0", words) + "\0";
     }

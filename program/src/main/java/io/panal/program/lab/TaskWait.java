@@ -6,13 +6,17 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
-/// Waits until the wanted number of tasks is running.
+/// Waits until a lab service has the desired number of running tasks.
 record TaskWait(Function<String[], LabCommands.CommandResult> docker) {
     private static final Duration STALL_TIMEOUT = Duration.ofMinutes(2);
-    /// Each look costs a TLS handshake on both sides, on processors that the machines need.
+    /// The interval between polls of `service ls`. Each poll costs a TLS handshake on both sides, on CPUs that the
+    /// machines need.
     private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
 
-    /// @throws CommandFailure if no further task runs for two minutes; the message says what delays the tasks
+    /// Polls until a service has this number of running tasks.
+    ///
+    /// @throws CommandFailure if the number does not change for two minutes; the message shows the cause of the
+    ///     delay
     void await(String service, int tasks) throws CommandFailure {
         var timeout = new ProgressTimeout(STALL_TIMEOUT, System::nanoTime);
         String replicas = "";

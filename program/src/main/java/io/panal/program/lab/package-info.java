@@ -1,7 +1,7 @@
-/// The lab: three managers and three workers on this host in a swarm that serves nginx. Each step prints the
-/// command that a user would type.
+/// Implements `panal lab`: a teaching swarm of three managers and three workers on this host, which serves nginx.
+/// Each step prints the command that a user would type.
 ///
-/// **Invariant:** the lab does only what its printed commands do; a second run does only what is missing.
+/// **Invariant:** the lab has no effect beyond the printed commands; a second run performs only the missing steps.
 @NullMarked
 package io.panal.program.lab;
 

@@ -3,7 +3,7 @@ package io.panal.program.selftest;
 import java.util.List;
 import java.util.Locale;
 
-/// The checks of the self-test, in the order of its report. A check comes after its prerequisites.
+/// The checks of the self-test, in the order of the report. Prerequisites come before the checks that need these.
 enum Check {
     DAEMON("the daemon and its containerd start"),
     RUN("an image is imported, and a container runs"),
@@ -31,17 +31,17 @@ enum Check {
         this.description = description;
     }
 
-    /// Returns the name on the command line and in the report.
+    /// Returns the check's name on the command line and in the report.
     String label() {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /// Returns what has happened if the check passes.
+    /// Returns the sentence for the report that describes a successful check.
     String description() {
         return description;
     }
 
-    /// Returns the checks that must pass before this one can run.
+    /// Returns the checks that must pass before this check can run.
     List<Check> prerequisites() {
         return switch (this) {
             case DAEMON -> List.of();
@@ -61,7 +61,7 @@ enum Check {
         return this == RESTIC || this == HAPROXY || this == KEEPALIVED;
     }
 
-    /// Returns what an administrator can do if the check fails.
+    /// Returns the advice for an administrator in case the check fails.
     String remedy() {
         return switch (this) {
             case DAEMON ->

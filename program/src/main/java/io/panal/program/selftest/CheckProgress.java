@@ -4,7 +4,8 @@ import io.panal.kernel.system.Interrupts;
 import java.io.IOException;
 import java.time.Duration;
 
-/// Polls for the conditions of one check, and remembers the current one, so that a timeout can name it.
+/// Polls for the conditions of one self-test check, and records the awaited condition for the message of a
+/// timeout.
 final class CheckProgress {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
     private static final String DEFAULT_STEP = "a response of the daemon";
@@ -16,15 +17,17 @@ final class CheckProgress {
         this.cluster = cluster;
     }
 
-    /// A condition that may become true later.
+    /// A condition that a check polls until true.
     interface Condition {
-        /// @throws IOException counts as false, and is reported if the check times out
+        /// Returns whether the condition is true now.
+        ///
+        /// @throws IOException which counts as false, and is reported if the check times out
         boolean holds() throws IOException;
     }
 
-    /// Waits until a condition holds, or until the check's thread is interrupted at its timeout.
+    /// Waits until a condition holds, or until the check's timeout interrupts the thread.
     ///
-    /// @param subject completes the sentence "timed out while waiting for ..."
+    /// @param subject the end of the sentence "timed out while waiting for ..."
     void await(String subject, Condition condition) throws IOException {
         step = subject;
         while (!evaluate(subject, condition)) {
@@ -45,12 +48,12 @@ final class CheckProgress {
         }
     }
 
-    /// Returns what the check is waiting for.
+    /// Returns the description of the condition that the check is currently waiting for.
     String step() {
         return step;
     }
 
-    /// Fails the check unless a value is as expected.
+    /// Fails the check with an `IOException` unless a value equals the expected value.
     static void expect(String subject, Object expected, Object actual) throws IOException {
         if (!expected.equals(actual)) {
             throw new IOException("%s is \"%s\", not \"%s\"".formatted(subject, actual, expected));

@@ -3,11 +3,12 @@ package io.panal.program.selftest;
 import io.panal.core.text.Durations;
 import java.time.Duration;
 
-/// The outcome of one check.
+/// The outcome of one self-test check.
 ///
-/// @param detail what has happened, or why the check has failed or was skipped
-/// @param remedy what an administrator can do; empty unless the check has failed
+/// @param detail the description of the success, or the reason why the check failed or was skipped
+/// @param remedy the advice for an administrator; empty unless the check has failed
 record CheckResult(Check check, Status status, Duration duration, String detail, String remedy) {
+    /// Distinguishes passed, failed and skipped checks.
     enum Status {
         OK,
         FAILED,

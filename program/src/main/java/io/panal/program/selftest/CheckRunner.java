@@ -13,14 +13,16 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// Runs checks in parallel, each as soon as its prerequisites have passed.
+/// Runs the self-test's checks in parallel, each as soon as the prerequisites have passed.
 final class CheckRunner {
     private final TestCluster cluster;
     private final Duration timeout;
     private final Map<Check, FutureTask<CheckResult>> results = new EnumMap<>(Check.class);
 
-    /// @param checks must contain the prerequisites of each
-    /// @param timeout the time limit of each check
+    /// Prepares the checks, without starting any.
+    ///
+    /// @param checks the checks to run, including all prerequisites
+    /// @param timeout the timeout of each check
     CheckRunner(TestCluster cluster, Set<Check> checks, Duration timeout) {
         this.cluster = cluster;
         this.timeout = timeout;
@@ -29,7 +31,7 @@ final class CheckRunner {
         }
     }
 
-    /// Starts all checks, and returns at once.
+    /// Starts each check on a virtual thread, and returns immediately.
     void start() {
         for (FutureTask<CheckResult> result : results.values()) {
             Thread.startVirtualThread(result);

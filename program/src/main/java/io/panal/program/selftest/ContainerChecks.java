@@ -14,14 +14,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The checks that need only one daemon. Each method throws an [IOException] with the reason if its check fails.
+/// The self-test's checks that need only one daemon. A method that fails throws an [IOException] with the reason.
 record ContainerChecks(TestNode node, CheckProgress progress) {
-    /// The container that [#checkRun] leaves running for later checks.
+    /// The name of the container that [#checkRun] leaves running for later checks.
     private static final String IDLE_CONTAINER = "idle";
 
     private static final long MEMORY_LIMIT_BYTES = 32L << 20;
     private static final long EXIT_CODE_OF_SIGKILL = 137;
-    /// A running probe writes five times in this period.
+    /// The time for which a paused container is watched for writes. A running probe writes five times in this
+    /// period.
     private static final Duration PAUSE_LENGTH = Duration.ofMillis(250);
 
     void checkRun() throws IOException {
@@ -71,7 +72,8 @@ record ContainerChecks(TestNode node, CheckProgress progress) {
         expectEntry(node.download(container + "/export"), "uploaded");
     }
 
-    /// The probe allocates only three times its limit, so it does no harm where the limit does not hold.
+    /// Checks that the kernel kills a container at the memory limit. The probe allocates only three times the
+    /// limit, which is harmless where the limit is not enforced.
     void checkMemoryLimit() throws IOException {
         var limits = Map.of("Memory", MEMORY_LIMIT_BYTES, "MemorySwap", MEMORY_LIMIT_BYTES);
         String container = "/containers/" + node.startContainer("limited", ProbeImage.NAME, limits, "allocate 96");

@@ -19,20 +19,20 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Makes the self-test's image without a registry, from the server's Perl, which each Debian and Ubuntu has.
+/// Builds the self-test's image without a registry, from the server's Perl, which every Debian and Ubuntu has.
 final class ProbeImage {
     static final String NAME = "selftest";
     /// The content of the image's file `/data/seed`, and of all other files and pages that the checks compare.
     static final String CONTENT = "panal-" + UUID.randomUUID();
 
-    /// Comes before the search path, where a version manager may have put a script.
+    /// The preferred Perl binary, because a version manager may have put a wrapper script on the search path.
     private static final Path SYSTEM_PERL = Path.of("/usr/bin/perl");
 
     private static final Pattern LDD_LIBRARY_PATH = Pattern.compile("(/\\S+) \\(0x");
 
     private ProbeImage() {}
 
-    /// Returns the command that runs `probe.pl` with these arguments, which blanks separate.
+    /// Returns the container command that runs `probe.pl` with these space-separated arguments.
     static List<String> command(String arguments) {
         return List.of(("/probe " + arguments).split(" "));
     }
@@ -50,7 +50,8 @@ final class ProbeImage {
         return pack(files);
     }
 
-    /// Before version 2.34, glibc loads its resolver at run time, so `ldd` does not list that.
+    /// Returns the shared libraries of a program, plus the DNS resolver libraries. Before version 2.34, glibc
+    /// loads the resolver at run time, so `ldd` does not list the resolver.
     private static List<Path> findLibraries(Path program) throws IOException {
         var ldd = new ProcessBuilder("ldd", program.toString()).redirectErrorStream(true);
         ldd.environment().keySet().retainAll(Set.of("PATH"));
@@ -68,7 +69,7 @@ final class ProbeImage {
         }
     }
 
-    /// Returns a tar archive of executable files, which are given by their relative paths.
+    /// Returns a tar archive of executable files, from a map of relative path to content.
     static byte[] pack(Map<String, byte[]> files) throws IOException {
         var archive = new ByteArrayOutputStream();
         var tar = new TarWriter(archive);

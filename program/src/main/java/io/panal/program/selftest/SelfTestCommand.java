@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// The command `panal selftest`. Its exit code is 0 only if no check has failed and nothing is left behind.
+/// Implements `panal selftest`. The exit code is 0 only if no check has failed and nothing is left behind.
 public final class SelfTestCommand implements Subcommand.Action {
     private static final String SUMMARY = """
             Prove that this server can run Panal, on a temporary swarm beside its services
@@ -47,6 +47,7 @@ public final class SelfTestCommand implements Subcommand.Action {
 
     private SelfTestCommand() {}
 
+    /// Returns the definition of `panal selftest` for the command line.
     public static Subcommand command() {
         return new Subcommand.Leaf(
                 CommandUsage.of("panal selftest", "[OPTIONS] [CHECK...]", SUMMARY, OPTIONS, CommandUsage.Arity.ANY),
@@ -82,7 +83,8 @@ public final class SelfTestCommand implements Subcommand.Action {
         return checks.contains(Check.SWARM) ? 2 : 1;
     }
 
-    /// Returns the directory for the nodes' data, if the server has all that the checks need.
+    /// Verifies that the server has the privileges, memory, programs and disk space that the checks need, and
+    /// returns the directory for the nodes' data.
     private static Path validateServer(Arguments arguments, Set<Check> checks) throws CommandFailure, IOException {
         ServerRequirements.requireRoot();
         ServerRequirements.requireMemory(countNodes(checks));
@@ -99,7 +101,7 @@ public final class SelfTestCommand implements Subcommand.Action {
                 arguments.has("directory") ? Path.of(arguments.text("directory")) : findDataRoot());
     }
 
-    /// Starts the nodes. If that fails, it reports the check `daemon` as failed, and returns nothing.
+    /// Starts the test's nodes. On failure, reports the check `daemon` as failed and returns empty.
     private synchronized Optional<TestCluster> startCluster(Path directory, Set<Check> checks, SelfTestReport report) {
         Path launcher = Path.of(Objects.requireNonNullElse(System.getenv("PANAL_HOME"), ""), "panal");
         try {
@@ -149,7 +151,7 @@ public final class SelfTestCommand implements Subcommand.Action {
         }
     }
 
-    /// Returns the named checks with all their prerequisites, or all checks if none is named.
+    /// Returns the named checks with all prerequisites, or all checks if the list is empty.
     private static Set<Check> selectChecks(List<String> names) throws CommandFailure {
         List<String> known = Stream.of(Check.values()).map(Check::label).toList();
         for (String name : names) {
@@ -168,7 +170,7 @@ public final class SelfTestCommand implements Subcommand.Action {
         return checks;
     }
 
-    /// Returns the daemon's data root; before its first start, the nearest existing parent.
+    /// Returns the daemon's data root, or the nearest existing parent if the daemon has never started.
     private static Path findDataRoot() throws IOException {
         Configuration configuration = new Configuration.CommandLine(Map.of(), Optional.empty()).read();
         Path directory = Path.of(configuration.text("data-root").orElse("/var/lib/panal"))

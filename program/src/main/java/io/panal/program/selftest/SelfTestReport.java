@@ -26,6 +26,8 @@ final class SelfTestReport {
     private final List<CheckResult> results = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
 
+    /// Creates a report, and reads the server's kernel, architecture, cgroup version and file system type.
+    ///
     /// @param directory the directory whose file system is tested
     SelfTestReport(PrintStream out, boolean isJson, Path directory) throws IOException {
         this.out = out;
@@ -68,7 +70,7 @@ final class SelfTestReport {
         out.flush();
     }
 
-    /// Adds lines of a daemon's log, which is removed with its node.
+    /// Adds warnings from a test daemon's log to the report, because the log is deleted with the node.
     void addWarnings(String node, List<String> lines) {
         warnings.addAll(lines.stream().map(line -> node + ": " + line).toList());
     }

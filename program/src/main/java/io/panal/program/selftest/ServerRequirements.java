@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// Refuses a self-test that cannot start, or that would take memory or disk space from running services.
+/// Rejects a self-test that cannot start, or that would take memory or disk space from running services.
 final class ServerRequirements {
     private static final long NODE_MEMORY_MEBIBYTES = 300;
     private static final long DISK_MEBIBYTES = 256;
@@ -20,7 +20,10 @@ final class ServerRequirements {
         }
     }
 
-    /// Returns the path of a program whose Debian package has the same name.
+    /// Returns the path of a required program.
+    ///
+    /// @throws IOException if the program is missing, with the advice to install the Debian package of the same
+    ///     name
     static Path requireProgram(String name) throws IOException {
         return TestCluster.findProgram(name)
                 .orElseThrow(() -> new IOException("the self-test needs %1$s: apt-get install %1$s".formatted(name)));
@@ -36,7 +39,7 @@ final class ServerRequirements {
         }
     }
 
-    /// Returns the real path of a directory that can hold the nodes' data.
+    /// Verifies that a directory can hold the nodes' data, and returns the real path.
     static Path requireDirectory(Path directory) throws CommandFailure, IOException {
         if (!Files.isDirectory(directory)) {
             throw unusableDirectoryError(directory, "there is no such directory");

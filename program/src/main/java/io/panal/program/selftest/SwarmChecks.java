@@ -24,7 +24,7 @@ import java.util.Set;
 import java.util.UUID;
 import javax.net.ssl.SSLContext;
 
-/// The checks that use both nodes. Each method throws an [IOException] with the reason if its check fails.
+/// The self-test's checks that use both nodes. A method that fails throws an [IOException] with the reason.
 ///
 /// Only the manager has imported the image, so the worker's tasks also prove that nodes share images.
 record SwarmChecks(TestCluster cluster, CheckProgress progress) {
@@ -74,7 +74,8 @@ record SwarmChecks(TestCluster cluster, CheckProgress progress) {
         }
     }
 
-    /// The task keeps writing, so a round must pause it.
+    /// Checks that a volume is replicated to a standby on the other node. The task keeps writing, so a replication
+    /// round must pause the task.
     void checkStandby() throws IOException {
         String mount = "--mount src=database,dst=/data,volume-label=io.panal.volume.standby=5s";
         startService("database", mount, "tick /data/ticks");
@@ -133,7 +134,8 @@ record SwarmChecks(TestCluster cluster, CheckProgress progress) {
         progress.await("the manager to take the address", () -> acceptsConnections(address, MANAGER_PORT));
     }
 
-    /// Kills the worker's daemon, because a fence must hold without it, and then shortens the task's lease.
+    /// Checks that an expired lease cuts off and kills a fenced task. Kills the worker's daemon first, because a
+    /// fence must hold without the daemon, and then shortens the lease.
     void checkFence() throws IOException {
         TestNode worker = cluster.worker();
         String options = " --label io.panal.fence=true --publish %d:80".formatted(FENCED_PORT);
@@ -155,7 +157,8 @@ record SwarmChecks(TestCluster cluster, CheckProgress progress) {
         progress.await("the watcher to kill the task", () -> !Files.exists(process));
     }
 
-    /// Tries the unfenced port too, so that a busy server or a broken network does not pass for a fence.
+    /// Returns whether the fenced task's port is unreachable while an unfenced port responds, so that a busy
+    /// server or a broken network is not mistaken for a fence.
     private boolean isOnlyFencedPortSilent(String address) {
         return !acceptsConnections(address, FENCED_PORT)
                 && acceptsConnections(address, PUBLISHED_PORT)
@@ -166,7 +169,7 @@ record SwarmChecks(TestCluster cluster, CheckProgress progress) {
         return "--constraint node.hostname==" + node.name();
     }
 
-    /// Creates a service with one task that runs the probe, and returns the id of its running container.
+    /// Creates a service with one task that runs the probe, and returns the ID of the running container.
     private String startService(String name, String options, String arguments) throws IOException {
         String create =
                 "service create --detach --no-resolve-image --name %s %s %s".formatted(name, options, ProbeImage.NAME);

@@ -21,9 +21,11 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The self-test's nodes with their private network. The script `sandbox.sh` creates and removes them.
+/// The self-test's temporary nodes on a private network. A supervisor process, the script `sandbox.sh`, creates
+/// and removes the nodes.
 final class TestCluster implements AutoCloseable {
-    /// The prefix of the nodes' addresses, as in the scripts: a range for documentation (RFC 5737).
+    /// The prefix of the nodes' IP addresses, which matches the scripts. The range is reserved for documentation
+    /// (RFC 5737).
     static final String SUBNET = "198.51.100.";
 
     private static final String SEARCH_PATH = Objects.requireNonNullElse(System.getenv("PATH"), "/usr/local/bin")
@@ -37,6 +39,8 @@ final class TestCluster implements AutoCloseable {
     private final List<TestNode> nodes = new ArrayList<>();
     private volatile boolean isClosing;
 
+    /// Wraps the nodes that a supervisor has started.
+    ///
     /// @param ready the words of the supervisor's line `ready PID... DIRECTORY`
     private TestCluster(Process supervisor, List<String> ready) {
         this.supervisor = supervisor;
@@ -47,11 +51,11 @@ final class TestCluster implements AutoCloseable {
         }
     }
 
-    /// Starts the nodes, and returns before their daemons respond.
+    /// Starts the nodes, without waiting for the daemons to respond.
     ///
-    /// @param parent gets a temporary directory with all data of the nodes
+    /// @param parent the directory in which a temporary directory with all node data is created
     /// @param launcher the program `panal`
-    /// @throws IOException if the server refuses the directory, the namespaces or the network devices
+    /// @throws IOException if the directory, the namespaces or the network devices cannot be created
     static TestCluster start(Path parent, Path launcher, int nodeCount) throws IOException {
         return awaitReady(startSupervisor(parent, launcher, nodeCount), nodeCount);
     }
@@ -84,7 +88,7 @@ final class TestCluster implements AutoCloseable {
         }
     }
 
-    /// Finds a program on the search path that the nodes have.
+    /// Finds an executable on the `PATH` that the test's nodes use.
     static Optional<Path> findProgram(String name) {
         return Stream.of(SEARCH_PATH.split(":"))
                 .map(directory -> Path.of(directory, name))
@@ -109,7 +113,7 @@ final class TestCluster implements AutoCloseable {
         return directory;
     }
 
-    /// Connects as a client on the nodes' network. The caller closes the socket.
+    /// Opens a TCP connection from inside the nodes' private network. The caller closes the socket.
     Socket connect(String address, int port) throws IOException {
         Socket socket = network.enter(SocketChannel::open).socket();
         try {
@@ -122,30 +126,32 @@ final class TestCluster implements AutoCloseable {
         }
     }
 
-    /// Returns whether the removal has begun, after which a failed check says nothing about the server.
+    /// Returns whether the removal of the nodes has begun. A check that fails afterwards indicates no fault of the
+    /// server.
     boolean isClosing() {
         return isClosing;
     }
 
-    /// Returns whether the nodes still exist. They end with their supervisor.
+    /// Returns whether the nodes still exist. The nodes end with the supervisor process.
     boolean isAlive() {
         return supervisor.isAlive();
     }
 
-    /// Lets a supervisor clean up, and returns whether it has ended in time.
+    /// Closes a supervisor's stdin, which triggers the cleanup, and returns whether the supervisor has exited in
+    /// time.
     private static boolean stop(Process supervisor) throws IOException {
         supervisor.getOutputStream().close();
         return Interrupts.callOrFail(() -> supervisor.waitFor(CLEANUP_TIMEOUT), "cleanup was interrupted");
     }
 
-    /// Removes the nodes, and waits until they are gone. Idempotent and thread-safe.
+    /// Removes the nodes, and waits for the removal. Idempotent and thread-safe.
     ///
-    /// @throws IOException if something remains
+    /// @throws IOException if the nodes' directory remains
     @Override
     public synchronized void close() throws IOException {
         isClosing = true;
         if (stop(supervisor) && Files.exists(directory)) {
-            // The supervisor was killed. Another one, without nodes, removes what it has left.
+            // The supervisor was killed. A new supervisor without nodes removes the leftovers.
             boolean _ = stop(startSupervisor(directory.resolveSibling(""), Path.of("/bin/false"), 0));
         }
         if (Files.exists(directory)) {

@@ -26,13 +26,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// A node of the self-test, with the requests that its checks send to the daemon.
+/// A node of the self-test, with the requests that the checks send to the node's daemon.
 ///
-/// @param number 1 for the manager, 2 for the worker
-/// @param pid the process that holds the node's namespaces
-/// @param clusterDirectory the temporary directory of all nodes, whose name is also that of their cgroup
+/// @param number the node's number: 1 for the manager, 2 for the worker
+/// @param pid the PID of the process that holds the node's namespaces
+/// @param clusterDirectory the temporary directory of all nodes, whose name is also the name of the nodes' cgroup
 record TestNode(int number, long pid, Path clusterDirectory) {
-    /// The exit code of a command in a container, with its standard output and error.
+    /// The exit code of a command in a container, with the combined stdout and stderr.
     record ExecResult(long exitCode, String output) {}
 
     String name() {
@@ -43,7 +43,7 @@ record TestNode(int number, long pid, Path clusterDirectory) {
         return TestCluster.SUBNET + number;
     }
 
-    /// Returns the daemon's `--exec-root`, as a path of the server.
+    /// Returns the daemon's `--exec-root`, as a path that is valid outside the node's mount namespace.
     Path execRoot() {
         return Path.of("/proc/%d/root/run/selftest".formatted(pid));
     }
@@ -53,7 +53,7 @@ record TestNode(int number, long pid, Path clusterDirectory) {
         return clusterDirectory.resolve(name()).resolve("data/volumes");
     }
 
-    /// Returns the directory of a container's cgroup; under cgroup v1, that of its freezer.
+    /// Returns the directory of a container's cgroup; under cgroup v1, the directory in the freezer hierarchy.
     Path cgroup(String containerId) {
         return Freezer.of("/%s/%s/%s".formatted(clusterDirectory.getFileName(), name(), containerId))
                 .directory();
@@ -64,7 +64,7 @@ record TestNode(int number, long pid, Path clusterDirectory) {
                 || Files.exists(execRoot().resolveSibling("daemon-ended"));
     }
 
-    /// Sends SIGKILL to the daemon. Its containers keep running.
+    /// Sends SIGKILL to the node's daemon. The containers keep running.
     void killDaemon() {
         ProcessHandle.of(pid).stream()
                 .flatMap(ProcessHandle::descendants)
@@ -72,7 +72,7 @@ record TestNode(int number, long pid, Path clusterDirectory) {
                 .forEach(ProcessHandle::destroyForcibly);
     }
 
-    /// Returns the last lines of the daemon's log that are more than information.
+    /// Returns the last warnings and errors in the daemon's log.
     List<String> readWarnings(int countMax) throws IOException {
         List<String> lines = new String(
                         Files.readAllBytes(clusterDirectory.resolve(name()).resolve("log")), UTF_8)
@@ -86,11 +86,11 @@ record TestNode(int number, long pid, Path clusterDirectory) {
         return "unix://" + execRoot().resolve("docker.sock");
     }
 
-    /// Runs a command of `panal` against this node, and returns its output.
+    /// Runs a `panal` command against this node, and returns stdout.
     ///
-    /// @param command words that are separated by blanks
-    /// @param operands further words, which may contain blanks
-    /// @throws IOException with the command's error, if its exit code is not 0
+    /// @param command the arguments, separated by spaces
+    /// @param operands the additional arguments, which may contain spaces
+    /// @throws IOException with the command's stderr, if the exit code is not 0
     String panal(String command, String... operands) throws IOException {
         var out = new ByteArrayOutputStream();
         var err = new ByteArrayOutputStream();
@@ -133,7 +133,7 @@ record TestNode(int number, long pid, Path clusterDirectory) {
         return response.length == 0 ? JsonObject.empty() : JsonObject.of(Json.read(response));
     }
 
-    /// Posts an archive to a route that responds with a stream of progress, and fails if that stream has an error.
+    /// Posts an archive to an API route that streams progress, and fails if the stream contains an error.
     void upload(String path, byte[] archive) throws IOException {
         try (var messages = Json.sequence(new ByteArrayInputStream(send("POST", path, archive)))) {
             for (Object message = messages.next(); message != null; message = messages.next()) {
@@ -144,7 +144,7 @@ record TestNode(int number, long pid, Path clusterDirectory) {
         }
     }
 
-    /// Creates and starts a container that runs the probe, and returns its id.
+    /// Creates and starts a container that runs the probe script, and returns the container's ID.
     ///
     /// @param hostConfig the API's `HostConfig`; without a `NetworkMode`, the container has no network
     String startContainer(String name, String image, Map<String, ?> hostConfig, String arguments) throws IOException {
@@ -156,7 +156,7 @@ record TestNode(int number, long pid, Path clusterDirectory) {
         return id;
     }
 
-    /// Runs the probe in a container, and waits for its end.
+    /// Runs the probe script in a running container, as `docker exec` does, and waits for the exit.
     ExecResult execute(String container, String arguments) throws IOException {
         var request = Map.of("Cmd", ProbeImage.command(arguments), "AttachStdout", true, "AttachStderr", true);
         String id = post("/containers/%s/exec".formatted(container), request).text("Id");

@@ -1,7 +1,7 @@
-/// `panal selftest` proves that a server can run Panal, on a temporary swarm of two nodes.
+/// Implements `panal selftest`, which proves that a server can run Panal, on a temporary swarm of two nodes.
 ///
-/// **Invariant:** the nodes share no network, process, mount or cgroup with the server's own daemon, and a supervisor
-/// removes them however the command ends.
+/// **Invariant:** the nodes share no network, process, mount or cgroup with the server's own daemon, and a
+/// supervisor removes the nodes however the command ends.
 @NullMarked
 package io.panal.program.selftest;
 

@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// `panal play cp`: copies a file to or from a machine.
+/// Implements `panal play cp`, which copies a file to or from a playground machine.
 record CopyFile(Playground playground) implements Subcommand.Action {
     private static final Pattern REMOTE_PATH = Pattern.compile("([^:/]+):([^:/]+):(/.+)");
 

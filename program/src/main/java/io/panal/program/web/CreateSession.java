@@ -13,7 +13,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// `panal play create`: creates a session from a template, waits until it is ready, and prints its number.
+/// Implements `panal play create`: creates a playground session from a template, waits until the session is ready,
+/// and prints the session's number.
 record CreateSession(Playground playground) implements Subcommand.Action {
     private static final String OPTIONS = """
             --name string          Name of the session (default "session N")

@@ -15,10 +15,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 
-/// `panal dashboard`: serves the page of one cluster until it is interrupted.
+/// Implements `panal dashboard`, which serves the web dashboard of one cluster.
 public final class DashboardProgram {
     private DashboardProgram() {}
 
+    /// Starts the dashboard's server, prints the links, and blocks until the process is interrupted.
     public static int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         List<DaemonAddress> managers = session.endpoints(arguments);
         var cluster = new DashboardServer.Cluster(

@@ -12,7 +12,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// `panal play exec`: runs a command in a machine, with the caller's input, output and exit status.
+/// Implements `panal play exec`, which runs a command in a playground machine with the caller's stdin, stdout and
+/// exit status.
 record ExecuteInSession(Playground playground) implements Subcommand.Action {
     static Subcommand command(Playground playground) {
         return new Subcommand.Leaf(

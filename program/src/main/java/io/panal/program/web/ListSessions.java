@@ -12,7 +12,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 
-/// `panal play ls`: lists sessions and their machines.
+/// Implements `panal play ls`, which lists the playground's sessions and machines.
 record ListSessions(Playground playground) implements Subcommand.Action {
     static Subcommand command(Playground playground) {
         return new Subcommand.Leaf(

@@ -18,16 +18,19 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 
-/// The address of a page, and who may use it: everybody who has a link with a token.
+/// The listen address and access control of the dashboard or the playground. Anybody who has a link with a token
+/// has access.
 ///
-/// @param tls present if browsers reach the address through a network
+/// @param tls the TLS settings; present if browsers reach the address over a network
 record PageAddress(InetSocketAddress address, RequestAuthenticator guard, Optional<Tls> tls) {
     private static final int TOKEN_BYTES = 16;
 
+    /// Builds the listen address, tokens and TLS settings from the command line.
+    ///
     /// @param arguments the arguments with the option `listen`, and optionally `forwarded`, or `tlscert` and
     ///     `tlskey`
-    /// @param defaultAddress the default address
-    /// @param directory the directory for tokens and a certificate
+    /// @param defaultAddress the default of `listen`
+    /// @param directory the directory for the tokens and a generated certificate
     static PageAddress of(Arguments arguments, String defaultAddress, Path directory) throws CommandFailure, IOException {
         if (arguments.has("tlscert") != arguments.has("tlskey")) {
             throw CommandFailure.because("--tlscert and --tlskey must be given together");
@@ -45,7 +48,9 @@ record PageAddress(InetSocketAddress address, RequestAuthenticator guard, Option
         return of(parseListenAddress(arguments, defaultAddress), directory, userTls);
     }
 
-    /// @param userTls the user's server certificate, instead of a self-signed one
+    /// Returns plain HTTP settings for a loopback address, and otherwise TLS with persistent tokens.
+    ///
+    /// @param userTls the user's server certificate; empty for a self-signed certificate
     static PageAddress of(InetSocketAddress address, Path directory, Optional<Tls> userTls) throws IOException {
         if (address.getAddress().isLoopbackAddress()) {
             return withoutTls(address);
@@ -54,15 +59,17 @@ record PageAddress(InetSocketAddress address, RequestAuthenticator guard, Option
         return new PageAddress(address, new RequestAuthenticator(loadOrCreateTokens(directory), true), Optional.of(tls));
     }
 
-    /// For browsers that connect to their own loopback; the guard refuses all others.
+    /// Returns plain HTTP settings with new tokens, for browsers that connect through loopback. The guard rejects
+    /// all other browsers.
     private static PageAddress withoutTls(InetSocketAddress address) {
-        // Any user can take this port when the server has ended, and then gets the token from open pages.
+        // Tokens are not reused: any user can bind this port after the server exits, and then receives the token
+        // from open pages.
         return new PageAddress(address, new RequestAuthenticator(new RequestAuthenticator.Tokens(newToken(), newToken()), false), Optional.empty());
     }
 
-    /// The URL for a browser that has this token.
+    /// Returns the URL that opens the page with a token.
     ///
-    /// @param port the port on which the server listens, because the address may leave the choice to it
+    /// @param port the actual port of the server, because the listen address may have port 0
     String link(int port, String token) throws UnknownHostException {
         return "%s://%s:%d/?token=%s".formatted(guard.isTls() ? "https" : "http", host(), port, token);
     }
@@ -106,7 +113,7 @@ record PageAddress(InetSocketAddress address, RequestAuthenticator guard, Option
                 Optional.empty(), directory.resolve("server/server.pem"), directory.resolve("server/server-key.pem"));
     }
 
-    /// Uses the previous tokens, so that links stay valid after a restart.
+    /// Returns the stored access tokens, which are created on first use, so that links stay valid after a restart.
     private static RequestAuthenticator.Tokens loadOrCreateTokens(Path directory) throws IOException {
         Path file = directory.resolve("tokens.json");
         if (!Files.exists(file)) {

@@ -17,12 +17,14 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 
-/// `panal play`: serves the page, or runs a subcommand.
+/// Implements `panal play`: serves the playground's web page, or runs a subcommand.
 public final class PlayProgram {
     private static final List<String> SUBCOMMANDS = List.of("create", "ls", "exec", "cp", "rm");
 
     private PlayProgram() {}
 
+    /// Runs the subcommand in the operands, or the playground's server if there are no operands, and returns the
+    /// exit code.
     public static int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         Playground playground = playground(arguments, session);
         if (arguments.operands().isEmpty()) {
@@ -78,7 +80,7 @@ public final class PlayProgram {
         return lifetime;
     }
 
-    /// The usage of a subcommand.
+    /// Returns the usage definition of a `panal play` subcommand.
     static CommandUsage usage(String name, String operands, String summary, String options, CommandUsage.Arity arity) {
         return CommandUsage.of("panal play " + name, operands, summary, options, arity);
     }

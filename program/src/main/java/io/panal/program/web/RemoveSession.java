@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// `panal play rm`: closes sessions and removes their machines and networks.
+/// Implements `panal play rm`, which closes playground sessions and removes the sessions' machines and networks.
 record RemoveSession(Playground playground) implements Subcommand.Action {
     static Subcommand command(Playground playground) {
         return new Subcommand.Leaf(

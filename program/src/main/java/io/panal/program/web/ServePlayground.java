@@ -19,10 +19,11 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/// `panal play` without a subcommand: serves until it is interrupted.
+/// Implements `panal play` without a subcommand: runs the playground's web server and image mirror until
+/// interrupted.
 final class ServePlayground {
     private static final System.Logger LOG = System.getLogger(ServePlayground.class.getName());
-    /// Directory for images built from Debian's packages, shared with the lab.
+    /// The directory for images built from Debian's packages, shared with the lab.
     private static final Path IMAGE_CACHE = Path.of("/var/cache/panal/images");
 
     private final Playground playground;
@@ -71,6 +72,7 @@ final class ServePlayground {
         return range;
     }
 
+    /// Offers the image mirror on the networks of sessions that were created meanwhile.
     private void refreshMirror(RegistryMirror mirror) {
         try {
             playground.attachMirror(mirror);
@@ -80,7 +82,7 @@ final class ServePlayground {
         }
     }
 
-    /// This is for the courses' authors; students see only valid courses.
+    /// Prints each invalid course to stderr, for the courses' authors. Students see only valid courses.
     private void printInvalidCourses(Courses courses) throws IOException {
         for (Courses.CatalogEntry found : courses.all()) {
             if (!found.problem().isEmpty()) {

@@ -6,11 +6,13 @@ import io.panal.web.play.Playground;
 import io.panal.web.play.SessionRecord;
 import java.io.IOException;
 
-/// Finds the session that a user names.
+/// Finds the playground session that a command line argument names.
 final class SessionLookup {
     private SessionLookup() {}
 
-    /// @param text a session's number, name or key
+    /// Returns the playground session with this number, name or key.
+    ///
+    /// @throws CommandFailure if there is no such session
     static PlaySession require(Playground playground, String text) throws CommandFailure, IOException {
         for (PlaySession candidate : playground.all()) {
             SessionRecord record = candidate.record();

@@ -1,4 +1,4 @@
-/// `panal dashboard`, `panal play` and its subcommands.
+/// Implements `panal dashboard`, and `panal play` with the subcommands.
 ///
 /// **Invariant:** each subcommand works without a running server, on the files in the playground's directory.
 @NullMarked

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/// A moving address on three managers, with real keepalived. `one` is no candidate, and has the service's task.
+/// Tests a moving address (a floating IP) on three managers with real keepalived. Node `one` is not a candidate
+/// for the address, and runs the service's task.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class AddressIT {
     private static final List<String> CANDIDATES = List.of("two", "three");
@@ -180,7 +181,7 @@ class AddressIT {
 
     @Test
     void aHolderThatWasCutOffDoesNotTakeTheAddressBack() {
-        // With equal priorities the higher IP address would win, so each has its turn.
+        // With equal priorities the higher IP address would win, so each candidate is partitioned once.
         for (String cut : List.of(awaitHolder(), otherCandidate(awaitHolder()))) {
             String link = Commands.run(
                             "sh",
@@ -264,7 +265,8 @@ class AddressIT {
         }
     }
 
-    /// Puts a host with an address on the link, expects `doctor` to name it, and `address add` to refuse it.
+    /// Adds a conflicting host with the IP address to the link, and asserts that `doctor` reports the host and
+    /// `address add` rejects the address.
     private void assertConflictIsFound(String ip, String prefixAndFlags) {
         String mac = "02:00:00:00:81:06";
         try {

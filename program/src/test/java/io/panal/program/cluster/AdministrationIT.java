@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/// Administration of a swarm: locks, authorities, shutdowns.
+/// Tests the administration of a swarm: autolock, CA rotation and host shutdowns.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class AdministrationIT {
     private static final String SERVE = "mkdir /w; echo here >/w/index.html; exec httpd -f -p 80 -h /w";
@@ -35,7 +35,7 @@ class AdministrationIT {
         swarm.close();
     }
 
-    /// Each test leaves the swarm as it found it.
+    /// Restores the swarm after each test: removes the test service and down nodes, and waits for all managers.
     @AfterEach
     void resetSwarm() {
         place.docker("one", "service", "rm", ThreeManagers.SERVICE);
@@ -99,7 +99,8 @@ class AdministrationIT {
         return place.runInside(machine, "echo %s | docker swarm unlock 2>&1".formatted(key));
     }
 
-    /// A user's own container on a node of the swarm.
+    /// Verifies that standalone containers on a swarm node get the configured stop signal at a reboot, and restart
+    /// with the same published ports.
     @Test
     void aRebootSendsEachContainersStopSignalAndRestoresPublishedPorts() {
         List<Integer> ports = IntStream.rangeClosed(9101, 9108).boxed().toList();

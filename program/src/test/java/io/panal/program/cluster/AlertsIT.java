@@ -16,7 +16,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Three managers tell the real Alertmanager and three webhooks, beside a receiver that never answers.
+/// Tests that three managers deliver alerts to a real Alertmanager and three webhooks, while another receiver
+/// never responds.
 class AlertsIT {
     private static final Path RULES =
             Path.of("..", "setup", "package", "prometheus-rules.yml").toAbsolutePath();

@@ -9,13 +9,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Three servers for a stack of `examples/apps`, and what an operator does to them.
+/// A three-node test swarm for a stack of `examples/apps`, with typical operator actions.
 ///
-/// Only the first is a manager, so that its reboot leaves nobody who could replace its tasks meanwhile.
+/// Only the first node is a manager, so no other node can replace the manager's tasks during a reboot.
 record ApplicationSwarm(MachineFixture place, ImageRegistry registry) implements AutoCloseable {
     static final List<String> MACHINES = List.of("one", "two", "three");
 
-    /// @param images such as `library/mariadb:10.11`
+    /// Creates three machines and a registry, and forms the swarm.
+    ///
+    /// @param images the images that the registry serves, such as `library/mariadb:10.11`
     static ApplicationSwarm create(String... images) throws IOException {
         MachineFixture place = MachineFixture.make();
         place.createWithDisks(MACHINES);
@@ -38,7 +40,7 @@ record ApplicationSwarm(MachineFixture place, ImageRegistry registry) implements
                 .requireSuccess();
     }
 
-    /// Returns when the stack runs.
+    /// Deploys an application of `examples/apps` as a stack, and waits until the stack is running.
     void deploy(String application, String stack, Map<String, String> variables, String... overrides) {
         Map<String, String> environment = new HashMap<>(place.clientEnvironment("one"));
         environment.putAll(variables);
@@ -53,7 +55,7 @@ record ApplicationSwarm(MachineFixture place, ImageRegistry registry) implements
         MachineFixture.runCliInProcess(environment, words).requireSuccess();
     }
 
-    /// The nodes on which a service's wanted tasks run.
+    /// Returns the nodes on which the service's desired tasks are running.
     List<String> nodesOf(String service) {
         return panal("service ps -f desired-state=running --format {{.Node}}/{{.CurrentState}} " + service)
                 .lines()
@@ -62,7 +64,8 @@ record ApplicationSwarm(MachineFixture place, ImageRegistry registry) implements
                 .toList();
     }
 
-    /// Gives each machine a search domain, and a DNS server that only writes its queries to `/run/queries`.
+    /// Configures each machine with a search domain and a DNS server that logs queries to `/run/queries` but never
+    /// responds.
     void silenceNameServers() {
         MACHINES.forEach(machine -> place.runInside(machine, """
                 setsid python3 -uc 'import socket
@@ -89,13 +92,14 @@ record ApplicationSwarm(MachineFixture place, ImageRegistry registry) implements
         }
     }
 
-    /// The manager stops first, so that it sees no task end.
+    /// Stops and restarts all machines. The manager stops first, and therefore observes no task exit.
     void rebootEverything() {
         MACHINES.forEach(machine -> place.machine("stop", machine).requireSuccess());
         place.machine("start", "one", "two", "three").requireSuccess();
     }
 
-    /// The machines have this host's clock and programs, whose findings do not count.
+    /// Waits until `panal doctor` reports healthy services, nodes and volumes. Other findings are ignored, because
+    /// the machines share this host's clock and programs.
     void awaitNoProblem() {
         Eventually.untilAsserted(() -> assertThat(place.runInside("one", "panal doctor").output())
                 .contains("ok     services", "ok     nodes", "ok     volumes"));

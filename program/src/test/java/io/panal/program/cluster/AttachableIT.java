@@ -8,11 +8,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Users' own containers on an overlay of the swarm, started by the docker client on a manager and on workers.
+/// Tests standalone containers on an attachable overlay network, started with the Docker client on a manager and
+/// on workers.
 @OnSharedCluster
 class AttachableIT {
     private static final String NAME = "attachable";
-    /// Has room for one service with one task, and for three containers.
+    /// A subnet with just enough addresses for a single-task service and three containers.
     private static final String SUBNET = "10.78.0.0/29";
 
     private static final List<String> MACHINES = List.of("manager-2", "worker-1", "worker-2");

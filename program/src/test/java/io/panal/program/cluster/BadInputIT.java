@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Invalid requests and users' typing errors. Each is refused with a reason, and the daemon keeps running.
+/// Tests that invalid requests and users' typos are rejected with a reason, and that the daemon keeps running.
 @OnSharedCluster
 class BadInputIT {
     private static final String PORT = "8099";
@@ -110,7 +110,8 @@ class BadInputIT {
         }
     }
 
-    /// Some programs look it up first, and write names in their own way.
+    /// Verifies that a service may refer to the `host` network by ID. Some programs look up the network first, and
+    /// spell names differently.
     @Test
     void theHostsNetworkMayBeNamedByItsId() {
         String id =
@@ -129,7 +130,8 @@ class BadInputIT {
         }
     }
 
-    /// Whatever a service asks for, its node's own networks have no meaning for the swarm.
+    /// Verifies that a worker responds with 503 to a service create request, whichever network the service
+    /// requests. A node's local networks have no meaning for the swarm.
     @Test
     void aWorkerRejectsServiceCreationAsNotAManager() {
         Wire.Response response = Wire.to(place.socket("worker-1")).post("/v1.44/services/create", """
@@ -139,7 +141,8 @@ class BadInputIT {
         assertThat(response.text()).contains("This node is not a swarm manager.");
     }
 
-    /// Older clients have their own message for a missing service; the API's message is checked above.
+    /// Verifies that any version of the Docker client prints the expected error. Older clients have a separate
+    /// message for a missing service; the API's message is checked above.
     @ParameterizedTest(name = "docker {0}")
     @CsvSource(delimiter = '|', textBlock = """
             service create --name bad.name. IMAGE       | name must be valid as a DNS name component
@@ -163,7 +166,8 @@ class BadInputIT {
         assertThat(ran.err()).contains(text).doesNotContain("Exception").doesNotContain("\tat ");
     }
 
-    /// Compares whole messages with those recorded from Docker Swarm and its client; our client prints the same.
+    /// Verifies that Panal's client prints exactly the error messages that were recorded from Docker Swarm and the
+    /// Docker client.
     @ParameterizedTest(name = "panal {0}")
     @CsvSource(delimiter = '|', textBlock = """
             service create --name bad.name. IMAGE       | Error response from daemon: rpc error: code = InvalidArgument desc = name must be valid as a DNS name component
@@ -194,7 +198,7 @@ class BadInputIT {
         return Wire.to(place.socket("manager-1"));
     }
 
-    /// The process of the first manager's daemon.
+    /// Returns the PID of the first manager's daemon.
     private String daemonPid() {
         return ProcessHandle.of(place.initPid("manager-1")).stream()
                 .flatMap(ProcessHandle::children)

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Networks of one host, which is a worker of a swarm, created and used by the docker client.
+/// Tests local bridge networks on a swarm worker, created and used through the Docker client.
 @OnSharedCluster
 class BridgeNetworkIT {
     private static final String HOST = "worker-1";
@@ -91,8 +91,8 @@ class BridgeNetworkIT {
         assertThat(ping("stranger", place.host()).isSuccess()).isTrue();
     }
 
-    /// Does what compose does for `network_mode: service:web`, `links`, port ranges and `tmpfs`: creates all
-    /// containers, then starts them.
+    /// Verifies that `network_mode: service:web`, `links`, port ranges and `tmpfs` work in Compose's order: all
+    /// containers are created first and started afterwards.
     @Test
     void theContainerOptionsThatComposeUsesWork() {
         docker("stop", "-t", "0", "web").requireSuccess();
@@ -141,8 +141,8 @@ class BridgeNetworkIT {
                 .contains("missing required option: \"device\"");
     }
 
-    /// A link resolves to the container that currently has the other name, and only for the container that asked
-    /// for the link.
+    /// Verifies that a link resolves to the container that currently has the target name, and only for the
+    /// container that declared the link.
     @Test
     void aLinkResolvesToTheCurrentContainerWithThatName() {
         run("linking", "--network", "app", "--link", "late:bar", "--mac-address", "02:42:ac:11:00:99");

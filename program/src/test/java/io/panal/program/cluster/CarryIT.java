@@ -15,7 +15,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/// Volumes go between the real Docker and Panal, on the manager `one` and the worker `two`.
+/// Tests `panal volume carry`, which hands volumes over between a real Docker and Panal, on the manager `one` and
+/// the worker `two`.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class CarryIT {
     private static final String DOCKER_VOLUMES = "/var/lib/docker/volumes/";
@@ -45,7 +46,7 @@ class CarryIT {
         place.create("one", "two");
         registry = ImageRegistry.start(place, "busybox");
         image = registry.image("busybox");
-        // On the worker, `rename` meets two mounts of one file system.
+        // On the worker, `rename` has to cross two mounts of the same file system.
         runOn("two", "mkdir /var/lib/panal/.docker; mount --bind /var/lib/panal/.docker /var/lib/docker");
         docker.start(place, "one");
         docker.start(place, "two");
@@ -76,14 +77,17 @@ class CarryIT {
         Eventually.untilAsserted(() -> panal("volume carry --list").requireSuccess());
     }
 
-    /// Gives Docker a volume whose one row is the machine's name.
+    /// Creates Docker volumes that each contain a file `rows` with the machine's name.
+    ///
+    /// @param names the volume names, separated by spaces
     private void createDockerVolumes(String machine, String names) {
         runOn(
                 machine,
                 "for v in %s; do docker volume create $v; hostname >%s$v/_data/rows; done".formatted(names, DOCKER_VOLUMES));
     }
 
-    /// A service without an image starts nothing while the leader does not know yet.
+    /// Waits until the leader rejects a service because the volume is still in Docker on the specified servers.
+    /// The probe service uses a missing image, so nothing starts while the leader still accepts the service.
     private void awaitRefusal(String volume, String servers) {
         Eventually.untilAsserted(() -> {
             ProcessResult created = panal(

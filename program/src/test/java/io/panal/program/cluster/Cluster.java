@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
-/// Three managers and two workers on real machines, joined into a swarm by the stock client, with a registry that
-/// holds Debian's nginx and busybox.
+/// A test swarm of three managers and two workers on real machines, formed with the stock Docker client, with a
+/// registry that serves Debian's nginx and busybox.
 ///
-/// Made once for all tests that share it; each leaves it whole.
+/// The cluster is created once and shared, so each test must leave the cluster healthy.
 final class Cluster implements AutoCloseable {
     static final List<String> MANAGERS = List.of("manager-1", "manager-2", "manager-3");
     static final List<String> WORKERS = List.of("worker-1", "worker-2");
@@ -64,22 +64,22 @@ final class Cluster implements AutoCloseable {
         return place;
     }
 
-    /// The name of an image in the cluster's registry.
+    /// Returns the full reference of an image in the cluster's registry.
     String image(String name) {
         return registry.image(name);
     }
 
-    /// A port that no other test publishes.
+    /// Allocates a port that no other test publishes.
     int allocatePort() {
         return ports.getAndIncrement();
     }
 
-    /// Runs the docker client on the first manager that answers.
+    /// Runs the Docker client against the first manager that responds.
     ProcessResult docker(String... words) {
         return place.docker(respondingManager(), words);
     }
 
-    /// Asks the API of the same manager with panal's client, which starts no process.
+    /// Runs Panal's client in this process against the first manager that responds.
     ProcessResult panal(String... words) {
         return place.panal(respondingManager(), words);
     }
@@ -100,7 +100,7 @@ final class Cluster implements AutoCloseable {
         }
     }
 
-    /// The leader's machine.
+    /// Waits until the swarm has a leader, and returns the leader's machine name.
     String leader() {
         return Eventually.awaitMatch(
                 "the swarm's leader",
@@ -114,7 +114,7 @@ final class Cluster implements AutoCloseable {
                 name -> !name.isEmpty());
     }
 
-    /// A manager other than this one.
+    /// Returns the name of a manager other than `excluded`.
     static String otherManager(String excluded) {
         return MANAGERS.stream().filter(name -> !name.equals(excluded)).findFirst().orElseThrow();
     }
@@ -135,7 +135,7 @@ final class Cluster implements AutoCloseable {
         }
     }
 
-    /// The states of a service's current tasks, such as `Running`.
+    /// Returns the current states, such as `Running`, of the service's tasks whose desired state is running.
     List<String> taskStates(String service) {
         return panal("service", "ps", "--filter", "desired-state=running", "--format", "{{.CurrentState}}", service)
                 .out()
@@ -144,7 +144,7 @@ final class Cluster implements AutoCloseable {
                 .toList();
     }
 
-    /// The machines on which a service's tasks run.
+    /// Returns the machine name of each running task of the service, sorted.
     List<String> machinesOf(String service) {
         return panal(
                         "service",
@@ -162,7 +162,7 @@ final class Cluster implements AutoCloseable {
                 .toList();
     }
 
-    /// Waits until this number of a service's tasks is running.
+    /// Waits until the service's running and desired task counts both equal `tasks`.
     void awaitRunning(String service, int tasks) {
         Eventually.awaitEqual(
                 "running tasks of " + service,
@@ -176,7 +176,7 @@ final class Cluster implements AutoCloseable {
                         .orElse(""));
     }
 
-    /// Removes a service at the end of its test.
+    /// Removes a service at the end of a test, ignoring any failure.
     void removeService(String service) {
         docker("service", "rm", service);
     }

@@ -12,13 +12,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Our command line beside the stock client, against the same daemon: the same bytes, the same exit code.
+/// Tests that Panal's CLI and the stock Docker client produce the same output and exit code against the same
+/// daemon.
 ///
-/// What differs on purpose is the program's own name.
+/// The program name differs on purpose.
 @OnSharedCluster
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class CommandLineIT {
-    /// Commands for swarms and services that docker lacks.
+    /// The help line of `swarm invite`. This constant and the next five describe commands that Docker lacks.
     private static final String INVITE =
             "  invite      Print a command that installs Panal on a fresh host and joins it\n";
 
@@ -38,10 +39,10 @@ class CommandLineIT {
     private static final String SERVICE = "beside";
     private static final String GLOBAL_SERVICE = "beside-all";
 
-    /// The version of the client whose output was recorded.
+    /// The major version of the Docker client whose output was recorded.
     private static final int RECORDED_CLIENT_VERSION = 28;
 
-    /// Ignores matches inside templates.
+    /// A regex for the spaces between command arguments, excluding spaces inside `{{…}}` templates.
     private static final String ARGUMENT_SEPARATOR = " (?![^{]*}})";
 
     private final Cluster cluster;
@@ -91,8 +92,8 @@ class CommandLineIT {
         return Stream.concat(Stream.of(first), Stream.of(more)).toArray(String[]::new);
     }
 
-    /// Without `node ps` of two nodes: docker's client requests the first one's tasks twice, ours shows each task
-    /// once.
+    /// Verifies that both clients print the same output for read-only commands. `node ps` with two nodes is
+    /// omitted: Docker's client requests the first node's tasks twice, whereas Panal shows each task once.
     @ParameterizedTest(name = "{0}")
     @ValueSource(
             strings = {
@@ -196,8 +197,11 @@ class CommandLineIT {
         assertSameResult(words(line));
     }
 
-    /// The output contains ages in seconds, which may change between the two commands. Clients older than the
-    /// recorded one have other words and columns, so only the exit code is compared.
+    /// Asserts that both clients produce the same output and exit code. Retries, because the output contains ages
+    /// in seconds that may change between the two commands.
+    ///
+    /// Clients older than the recorded version have different wording and columns, so then only success or failure
+    /// is compared.
     private void assertSameResult(String... words) {
         Eventually.untilAsserted(() -> {
             ProcessResult docker = place.docker(MANAGER, words);
@@ -218,7 +222,8 @@ class CommandLineIT {
         return Integer.parseInt(version.strip().replaceAll("\\..*", "")) < RECORDED_CLIENT_VERSION;
     }
 
-    /// Docker's output with panal's name.
+    /// Converts Docker's output to the output expected from Panal: replaces the program name, and adds the help
+    /// lines of Panal's extra commands.
     private static String toPanalOutput(String text) {
         return text.replace("  join        Join a swarm", INVITE + "  join        Join a swarm")
                 .replace("  rm          Remove one or more nodes", REBALANCE + "  rm          Remove one or more nodes")
@@ -273,7 +278,8 @@ class CommandLineIT {
         assertThat(cluster.docker("network", "rm", "kept").requireSuccess()).isEqualTo("kept");
     }
 
-    /// Progress output only shows what is happening; the operation itself continues.
+    /// Verifies that the service remains after `service create` is interrupted. The client only displays progress;
+    /// the operation continues in the background.
     @Test
     void anInterruptedCreateLeavesTheService() {
         String name = "left-alone";

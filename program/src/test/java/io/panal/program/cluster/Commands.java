@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/// Runs programs of this host and waits for their end.
+/// Runs programs on the test host, and captures each program's exit code and output.
 final class Commands {
-    /// No command here takes long, so a timeout means an error.
+    /// The default timeout of a command. No test command is long-running, so a timeout indicates an error.
     static final Duration TIMEOUT = Duration.ofSeconds(240);
 
     private Commands() {}
@@ -20,12 +20,16 @@ final class Commands {
         return run(Map.of(), List.of(words));
     }
 
-    /// @param environment additional variables
+    /// Runs a command with the default timeout, and returns the exit code and output.
+    ///
+    /// @param environment the additional environment variables
     static ProcessResult run(Map<String, String> environment, List<String> words) {
         return run(environment, words, TIMEOUT);
     }
 
-    /// @param timeout the time limit; after that the program is killed and the test fails
+    /// Runs a command with empty stdin, and returns the exit code and output.
+    ///
+    /// @param timeout the time limit, after which the program is killed and the test fails
     static ProcessResult run(Map<String, String> environment, List<String> words, Duration timeout) {
         String line = String.join(" ", words);
         try {
@@ -56,7 +60,9 @@ final class Commands {
         }
     }
 
-    /// The path of a program that the tests need.
+    /// Returns the location of a required program on the `PATH`.
+    ///
+    /// @throws AssertionError if the program is missing
     static Path require(String program) {
         return Stream.of(System.getenv("PATH").split(":"))
                 .map(directory -> Path.of(directory, program))

@@ -7,9 +7,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/// A built program works in any directory, although its class caches remember where they were made.
+/// Tests that a built program works when copied to another directory, although the class caches contain the
+/// original paths.
 class CopiedProgramIT {
-    /// Prints the commit that the daemon reports, and the directories of the jars that it has opened.
+    /// A shell script that starts the copied daemon, and prints the reported commit and the directories of the
+    /// daemon's open jars.
     private static final String DAEMON = """
             ip link set lo up
             [ "$3" = present ] || mount -t tmpfs none "$2"

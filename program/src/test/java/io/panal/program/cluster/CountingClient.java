@@ -11,7 +11,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
-/// Writes numbered rows to an application all the time, and counts its failed requests and lost rows.
+/// Continuously writes numbered rows to an application, to detect failed requests and lost rows.
 final class CountingClient implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofMillis(300);
     private static final int ROWS_MAX = 5000;
@@ -22,8 +22,10 @@ final class CountingClient implements AutoCloseable {
     private final Thread thread;
     private volatile boolean isClosed;
 
-    /// @param request writes the row with this number, and reads it back
-    /// @param stored reads the numbers of all rows
+    /// Starts a background thread that writes rows until the client is closed.
+    ///
+    /// @param request the callback that writes the row with a number and reads the row back
+    /// @param stored the callback that reads the numbers of all stored rows
     CountingClient(IntFunction<ProcessResult> request, Supplier<List<String>> stored) {
         this.stored = stored;
         thread = Thread.ofPlatform().daemon().start(() -> {
@@ -35,9 +37,10 @@ final class CountingClient implements AutoCloseable {
         });
     }
 
-    /// Runs an operation, waits until the application answers again, and checks that it has every acknowledged row.
+    /// Runs an operation, waits until the application responds again, and asserts that no acknowledged row was
+    /// lost.
     ///
-    /// @return the errors of the requests that have failed meanwhile
+    /// @return the errors of the requests that failed in the meantime
     List<String> failuresDuring(String name, Runnable operation) {
         awaitRows();
         failures.clear();

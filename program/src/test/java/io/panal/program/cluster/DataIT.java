@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// Data of services' tasks: templates in configs and secrets, and volumes.
+/// Tests the data that service tasks receive: templated configs and secrets, and volumes.
 @OnSharedCluster
 class DataIT {
     private final Cluster cluster;
@@ -117,7 +117,8 @@ class DataIT {
                         .doesNotContain(name));
     }
 
-    /// Otherwise the data would be stored where its user does not expect it.
+    /// Verifies that no volume is created if the requested driver or options cannot be honoured. Otherwise the
+    /// data would be stored in a location that the user does not expect.
     @Test
     void aVolumeWithAnUnusableDriverOrOptionsIsNotCreated() {
         create("--mount", "type=volume,source=" + name + ",target=/kept,volume-opt=type=nosuch,volume-opt=device=/srv");

@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
 
-/// The leader of three managers loses its power with a volume and an address; then the other two lose theirs.
+/// Tests that the history of the leader's decisions survives failures. First the leader of three managers loses
+/// power while holding a volume and a moving address; then the other two managers lose power.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DecisionsIT {
     private static final String SHOP = """

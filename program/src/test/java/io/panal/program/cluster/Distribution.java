@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// The built program, with its class caches.
+/// Locates the built Panal program, including the class caches, for tests.
 public final class Distribution {
     private Distribution() {}
 
-    /// The launcher, by a path that stays the same when the program is built again.
+    /// Returns the real path of the built launcher, which is unaffected by a later rebuild.
     ///
     /// @throws AssertionError if the program is not built
     public static Path launcher() throws IOException {

@@ -10,7 +10,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
 
-/// Three servers on which Docker's swarm runs the stacks `blog`, `notes` and `edge`. Panal is in no swarm yet.
+/// Three test servers on which a real Docker swarm runs the stacks `blog`, `notes` and `edge`. Panal is not in a
+/// swarm yet.
 ///
 /// @param password the content of WordPress's secrets
 record DockerSwarm(MachineFixture place, ImageRegistry registry, String password) implements AutoCloseable {
@@ -29,7 +30,7 @@ record DockerSwarm(MachineFixture place, ImageRegistry registry, String password
                 UUID.randomUUID().toString());
     }
 
-    /// Returns when both sites answer through Traefik.
+    /// Forms the Docker swarm, deploys the stacks, and waits until both sites respond through Traefik.
     void deploy() throws IOException {
         runOnManager("docker swarm init --advertise-addr eth0").requireSuccess();
         String join = "docker swarm join --token %s %s"
@@ -59,15 +60,16 @@ record DockerSwarm(MachineFixture place, ImageRegistry registry, String password
         Eventually.untilAsserted(() -> get("notes.test/?first").requireSuccess());
     }
 
-    /// Does on each server what the package does beside Docker: it starts the daemon, and opens the firewall.
-    /// The first one gets a small package for its invitations.
+    /// Simulates installing Panal's package beside Docker on each server: starts the daemon and opens the
+    /// firewall. The first server also gets a small package to serve with invitations.
     private void installPanal() throws IOException {
         runOnManager(InviteIT.PACKAGE.formatted(Files.readString(Path.of("../setup/package/pack"))))
                 .requireSuccess();
         openFirewalls(place, MACHINES);
     }
 
-    /// Restarts Panal's daemons with the permission to open Docker's firewall, which the package gives.
+    /// Permits Panal to open Docker's firewall on each machine, as installing the package does, then restarts the
+    /// daemons and waits until each daemon responds.
     static void openFirewalls(MachineFixture place, List<String> machines) {
         for (String machine : machines) {
             place.runInside(machine, """
@@ -79,12 +81,12 @@ record DockerSwarm(MachineFixture place, ImageRegistry registry, String password
                 Eventually.untilAsserted(() -> place.panal(machine, "info").requireSuccess()));
     }
 
-    /// Runs a script on the manager.
+    /// Runs a shell script in `/root` on the manager.
     ProcessResult runOnManager(String script) {
         return place.runInside("one", "cd /root; " + script);
     }
 
-    /// A page with its headers, from whichever proxy the first server has.
+    /// Fetches an HTTPS page, including headers, through whichever proxy runs on the first server.
     ProcessResult get(String address) {
         return Commands.run(
                 "curl",

@@ -9,7 +9,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// `panal network doctor` on one machine shows the problems of another, which repairs them itself.
+/// Tests that `panal network doctor` reports the network problems of another node, and that the affected node
+/// repairs the problems automatically.
 @OnSharedCluster
 class DoctorIT {
     private static final String BROKEN = "worker-1";
@@ -48,7 +49,8 @@ class DoctorIT {
                 .requireSuccess();
     }
 
-    /// The machine repairs problems within seconds, so cause the problem again until one check sees it.
+    /// Verifies that a manager reports damage to a worker's network, and that the worker repairs the damage. The
+    /// repair takes only seconds, so the test repeats the damage until a check detects the difference.
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """
             nft flush ruleset                  | nftables table inet panal   | missing | as this node writes it

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// Services on an encrypted network find each other, and a connection survives the daemon's death.
+/// Tests that services communicate over an encrypted overlay, and that a connection survives a killed daemon.
 @OnSharedCluster
 class EncryptedNetworkIT {
     private static final String NAME = "encrypted";
     private static final String CALLER = "encrypted-caller";
-    /// A connection that prints every second how many answers it has got.
+    /// A shell script that sends a line every second over a single connection, and prints each echoed response.
     private static final String ECHO_CLIENT_SCRIPT =
             "while sleep 1; do echo beat; done | nc %s 7000 | while read word; do echo $word; done";
 

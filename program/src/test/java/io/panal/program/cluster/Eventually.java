@@ -9,10 +9,11 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/// Waits for conditions.
+/// Polls a condition in a test until the condition holds, and fails the test after three minutes.
 final class Eventually {
     private static final Duration TIMEOUT = Duration.ofSeconds(180);
-    /// Each check costs the tested system something, also one that asks the API as [MachineFixture#panal] does.
+    /// The pause between polls. Each poll loads the system under test, even an in-process API call such as
+    /// [MachineFixture#panal].
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
     private Eventually() {}
@@ -22,14 +23,14 @@ final class Eventually {
         assertThat(seen).as(description).isEqualTo(expected);
     }
 
-    /// @return the first value that fulfils the condition
+    /// Polls until a value matches the predicate, and returns that value. Fails the test on timeout.
     static <T> T awaitMatch(String description, Supplier<T> probe, Predicate<T> matches) {
         T seen = pollUntil(probe, matches);
         assertThat(seen).as(description).matches(matches, "comes true in " + TIMEOUT.toSeconds() + " s");
         return seen;
     }
 
-    /// Repeats assertions until all succeed.
+    /// Retries the assertions until all succeed, and rethrows the last failure on timeout.
     static void untilAsserted(Runnable assertions) {
         Supplier<Optional<AssertionError>> look = () -> {
             try {

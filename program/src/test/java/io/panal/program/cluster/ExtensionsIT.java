@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// What services want beyond Docker's specification, said by the stock client in labels.
+/// Tests Panal's extensions to Docker's service spec (dependencies, hooks, host options and schedules), set as
+/// labels with the stock Docker client.
 @OnSharedCluster
 class ExtensionsIT {
     private static final String NAME = "web";

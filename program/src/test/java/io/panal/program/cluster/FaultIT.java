@@ -16,7 +16,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// Causes faults, and checks what keeps working.
+/// Injects faults into a real cluster (killed daemons, power failures, partitions), and tests that services and
+/// the API keep working.
 @OnSharedCluster
 class FaultIT {
     private static final int PORT = 8123;
@@ -215,7 +216,8 @@ class FaultIT {
         Eventually.untilAsserted(() -> assertThat(containers("worker-1")).isEmpty());
     }
 
-    /// With a heartbeat of an hour, only the kernels' answers show the difference.
+    /// Verifies that a powered-off node is marked down, while a node with a hanging daemon stays ready. With a
+    /// heartbeat period of an hour, only the kernels' responses distinguish the two cases.
     @Test
     void aMachineWithoutPowerIsDownAndOneWhoseDaemonHangsIsNot() {
         cluster.docker("swarm", "update", "--dispatcher-heartbeat", "1h").requireSuccess();
@@ -285,7 +287,7 @@ class FaultIT {
         Eventually.untilAsserted(() -> assertThat(containers("worker-1")).isEmpty());
     }
 
-    /// Quotes a word for a shell on a machine.
+    /// Returns a shell script that sends the signal, such as `KILL`, to the Panal daemon of a machine.
     static String signalDaemonScript(String signal) {
         return "for p in /proc/[0-9]*; do case $(tr '\\0' ' ' <$p/cmdline) in *io.panal.program.Main\\ daemon*)"
                 + " kill -" + signal + " ${p#/proc/};; esac; done";

@@ -24,9 +24,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/// PostgreSQL on one volume that all nodes mount keeps every committed row when its node is cut off or hangs.
+/// Tests fencing: PostgreSQL on a volume shared by all nodes loses no committed row when the task's node is
+/// partitioned or hangs.
 ///
-/// A client for each machine inserts rows all the time, also on the machine that the others do not reach.
+/// A client for each machine inserts rows continuously, including on the partitioned machine.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class FenceIT {

@@ -29,19 +29,21 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/// A deployer that fills each [StackLimit] of its stack until the leader refuses, and then calls each [Operation]
-/// that is open to it.
+/// Simulates a deployer (a non-admin user) who fills each [StackLimit] of a stack until the leader rejects more,
+/// and then calls each permitted [Operation].
 ///
-/// The limits of values and memory cannot be full of everything at once, so each of [#COUNT] stacks fills them in
-/// another way, and takes its part of the [LargeSpecs].
+/// The limits on values and memory cannot be filled with every kind of content at once. Each of [#COUNT] stacks
+/// therefore fills the limits differently, and uses a share of the [LargeSpecs].
 final class FullStack {
     static final int COUNT = 10;
     static final int TASKS = 100;
-    /// The name that the table's examples give to a secret.
+    /// The secret name that the example values in the label table refer to.
     static final String SHARED_SECRET = ValueType.SECRET_NAME.example();
 
     interface Api {
-        /// @param target the path with its query
+        /// Sends a request to the Engine API, and returns the status and JSON body.
+        ///
+        /// @param target the path including the query string
         Reply send(String method, String target, String body);
     }
 
@@ -57,7 +59,7 @@ final class FullStack {
     }
 
     final String name;
-    /// The last refusal of each shape that was not accepted in any size.
+    /// The rejection message, by shape name, of each spec shape that the leader did not accept in any size.
     final Map<String, String> refusedShapes = new TreeMap<>();
 
     private final int number;
@@ -84,7 +86,8 @@ final class FullStack {
                 .withFeatures(List.of(Grant.values()));
     }
 
-    /// Returns the administrator's request for [#SHARED_SECRET], whose content is a line of `htpasswd`.
+    /// Returns the body of the administrator's request that creates [#SHARED_SECRET], whose content is an
+    /// `htpasswd` line.
     static String sharedSecret() {
         byte[] line = ("ana:$2y$05$" + "a".repeat(53)).getBytes(StandardCharsets.UTF_8);
         return JsonNodeFactory.instance
@@ -124,7 +127,8 @@ final class FullStack {
         fillDownFrom(1, size -> create((_, _) -> {}, size));
     }
 
-    /// A new limit does not compile without a way to fill it.
+    /// Creates objects until the stack reaches the limit. The switch is exhaustive, so a new limit does not
+    /// compile without a case here.
     private void fillLimit(StackLimit limit) {
         Runnable filling = switch (limit) {
             case NETWORKS ->
@@ -181,7 +185,7 @@ final class FullStack {
         }
     }
 
-    /// Creates objects until the smallest one is refused.
+    /// Creates objects, starting at size `largest` and shrinking after each rejection, until size 1 is rejected.
     private static void fillDownFrom(int largest, IntFunction<Reply> creation) {
         int created = 0;
         int size = largest;
@@ -200,7 +204,8 @@ final class FullStack {
         }
     }
 
-    /// Fills the rest with a combination whose cost is a product of two limits.
+    /// Fills the stack's remaining capacity with a combination, chosen by the stack's number, whose cost is the
+    /// product of two limits.
     private void addCostlyCombination() {
         String prefix = largestVolumeGroup();
         switch (number) {
@@ -271,7 +276,8 @@ final class FullStack {
         return object;
     }
 
-    /// Creates a secret or config with all labels of its kind; a template if it has a placeholder.
+    /// Creates a secret or config, as a template if the text has a placeholder. If `suffix` equals `kind`, the
+    /// object gets all labels that deployers may set on that kind.
     Reply createFile(String kind, String suffix, String text) {
         ObjectNode file =
                 newStackObject(suffix).put("Data", Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8)));
@@ -305,7 +311,8 @@ final class FullStack {
         return reply;
     }
 
-    /// Updates a service to the largest size of its shape that the leader takes.
+    /// Updates a service to the largest size of the spec shape that the leader accepts, halving the size after
+    /// each rejection.
     private void inflate(String service, LargeSpecs.Shape shape) {
         for (int size = StackLimit.SPEC_VALUES.max() - 100; size > 1; size /= 2) {
             if (update(service, "", shape.inflation(), size).isSuccess()) {
@@ -333,8 +340,8 @@ final class FullStack {
         return api.send("POST", target, text);
     }
 
-    /// Creates the stack whose rollback held the leader of release 0.3.0 for 75 s: three templated configs of 1 MB,
-    /// six services without replicas that use them, and three small services.
+    /// Creates the stack whose rollback blocked the leader of release 0.3.0 for 75 s: three templated configs of 1
+    /// MB, six services without replicas that use the configs, and three small services.
     void createTemplatedStack() {
         Map<String, String> configs = new TreeMap<>();
         for (String config : List.of("a", "b", "c")) {
@@ -358,7 +365,8 @@ final class FullStack {
         }
     }
 
-    /// Removes the newest services in a deployment of their own, and rolls the stack back to the release before it.
+    /// Removes the newest `count` services in a separate deployment, and rolls the stack back to the preceding
+    /// release.
     Reply removeAndRollBack(int count) {
         int release = inspect(Operation.STACK_RELEASES.path(name))
                 .at("/Releases/0/Number")
@@ -371,10 +379,10 @@ final class FullStack {
         return api.send("POST", Operation.STACK_ROLLBACK.path(name) + "?release=" + release, "");
     }
 
-    /// Calls each operation that is open to deployers, for the stack's largest object of its subject. It leaves
-    /// out the removal of a service, and the operations in containers.
+    /// Calls each operation that deployers may use, on the stack's largest object of the matching kind. Skips
+    /// service removal, registry requests and operations in containers.
     ///
-    /// @return the status of each
+    /// @return the HTTP status of each operation
     Map<Operation, Integer> callOperations() {
         Map<Operation, Integer> statuses = new EnumMap<>(Operation.class);
         Map<Operation.Subject, String> targets = new EnumMap<>(Operation.Subject.class);

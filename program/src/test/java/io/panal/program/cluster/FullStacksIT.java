@@ -28,11 +28,13 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/// Ten deployers fill their stacks at once on three daemons with 256 MB of heap, and no daemon or lease ends.
+/// Tests that no daemon exits and no lease expires while ten deployers concurrently fill all stack limits, on
+/// three daemons with 256 MB of heap.
 ///
-/// It prints the leader's longest turn and the times of an administrator's `service create`, and asserts no time.
-/// The deployers' image does not exist: their tasks reach the nodes and are rejected, because a test host cannot run
-/// a thousand containers. The manager takes none of them, so that the workers' load stays out of its times.
+/// The test prints the leader's longest turn and the latency of an administrator's `service create`, but asserts
+/// no duration. The deployers' image does not exist, because a test host cannot run a thousand containers: the
+/// tasks reach the nodes and are rejected. The manager gets none of the tasks, so that worker load does not affect
+/// the measurements.
 class FullStacksIT {
     private static final List<String> MACHINES = ThreeManagers.MACHINES;
     private static final String MISSING_IMAGE = "127.0.0.1:1/missing";
@@ -108,7 +110,8 @@ class FullStacksIT {
                 .toList();
     }
 
-    /// Times an administrator's `service create` until the deployers are done, and at least twenty times.
+    /// Measures and prints the latency of an administrator's `service create`, sampling until the deployers have
+    /// finished and at least twenty times.
     private void measure(String phase, FullStack.Api root, List<Future<?>> deployers) {
         List<Long> requests = new ArrayList<>();
         List<Long> commands = new ArrayList<>();
@@ -182,7 +185,7 @@ class FullStacksIT {
         return connect(new DockerContexts(home).address("u" + number));
     }
 
-    /// Returns a client that repeats a request as long as the manager asks for that.
+    /// Returns an API client that retries a request while the manager responds with 429 or 503.
     private static FullStack.Api connect(DaemonAddress address) {
         var connection = new HttpConnection(address);
         return (method, target, body) -> {

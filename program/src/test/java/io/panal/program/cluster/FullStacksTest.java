@@ -13,9 +13,10 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/// Ten deployers fill all limits of their stacks, and no event takes the leader long.
+/// Tests that the leader handles every event cheaply, even when ten deployers have filled all stack limits.
 class FullStacksTest {
-    /// About 250 ms of CPU time; see [MeteredLeader].
+    /// Limits the bytes that the leader may allocate for an event. The value corresponds to about 250 ms of CPU
+    /// time; see [MeteredLeader].
     private static final long EVENT_BYTES_MAX = 40_000_000;
 
     private final MeteredLeader leader = new MeteredLeader();

@@ -14,7 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/// `examples/apps/galera`, while a client in its network adds rows through the service's name, and reads them back.
+/// Tests `examples/apps/galera` under updates and failures, while a client in the stack's network inserts rows
+/// through the service name and reads the rows back.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class GaleraIT {
@@ -39,7 +40,8 @@ class GaleraIT {
                 () -> sql("db", "select id from orders").out().lines().toList());
     }
 
-    /// Enters the client's container without the daemon, which may be restarting.
+    /// Runs an SQL statement from the client container. Uses `nsenter` instead of the daemon, which may be
+    /// restarting.
     private ProcessResult sql(String host, String statement) {
         return swarm.place()
                 .runInside(

@@ -13,14 +13,21 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Converts a guide's commands into one script, which stops at the first command that does not behave as described.
+/// Converts the commands of a manual page into a shell script that stops at the first command that does not behave
+/// as described.
 ///
-/// The script runs all blocks marked `sh` as written, in order and in one shell. The comment after a command may
-/// say what to expect: `refused:` and `fails:` mean that it fails, `shows TEXT` that its output contains the text
-/// before long, and `once ...` that it succeeds before long. Other commands must succeed at once.
-/// A block with a `title` becomes the file of that name. A block marked `text` right after commands is their output.
+/// The script runs all `sh` blocks as written, in order and in a single shell. A comment after a command may state
+/// an expectation:
+///
+/// - `refused:` and `fails:`: the command fails.
+/// - `shows TEXT`: the output eventually contains the text.
+/// - `once ...`: the command eventually succeeds.
+///
+/// Other commands must succeed immediately. A block with a `title` becomes a file of that name. A `text` block
+/// directly after commands is the commands' output.
 final class Guide {
-    /// A line before a script whose commands wait for a database or a Java application to start.
+    /// A script line that raises the retry timeout, for guides that wait for a database or a Java application to
+    /// start.
     static final String LONGER_WAITS = "wait_seconds=150\n";
 
     private static final String PRELUDE = """
@@ -51,12 +58,15 @@ final class Guide {
 
     private Guide() {}
 
-    /// @param name such as `guides/https.md`
+    /// Returns the path of a manual page.
+    ///
+    /// @param name the path below `docs`, such as `guides/https.md`
     static Path page(String name) {
         return Path.of("..", "docs", name);
     }
 
-    /// Reads a page, and turns each hidden expectation into a comment on the command that it checks.
+    /// Reads a manual page, and turns each test expectation in an HTML comment into a shell comment on the checked
+    /// command.
     ///
     /// `<!-- test: line 2 shows TEXT -->` belongs to the second line of the next `sh` block.
     static String read(Path page) throws IOException {
@@ -74,8 +84,10 @@ final class Guide {
         return String.join("\n", lines) + "\n";
     }
 
-    /// @param document a page in Markdown
-    /// @param adapter changes each command for the place where it runs
+    /// Returns a shell script that runs the code blocks of a manual page in the directory `home`.
+    ///
+    /// @param document the lines of the Markdown page
+    /// @param adapter the function that adapts each command to the test environment
     static String script(List<String> document, Path home, UnaryOperator<String> adapter) {
         assertThat(document).as("read the page with Guide.read").noneMatch(HIDDEN_EXPECTATION.asMatchPredicate());
 List<String> script = new ArrayList<>(PRELUDE.lines().toList());
@@ -96,10 +108,10 @@ List<String> script = new ArrayList<>(PRELUDE.lines().toList());
         return String.join("\n", script) + "\n";
     }
 
-    /// Checks that the page's tables have the columns that were printed. With `-Dpanal.rewrite=true`, it writes what
-    /// was printed into the page instead.
+    /// Asserts that the tables in the page's output blocks have the same columns as the actual output. With
+    /// `-Dpanal.rewrite=true`, writes the actual output into the page instead.
     ///
-    /// @param printed by the page's scripts, in their order
+    /// @param printed the output of the page's scripts, in order
     static void compare(Path page, String printed) throws IOException {
         Iterator<List<String>> outputs = ACTUAL_OUTPUT.matcher(printed)
                 .results()

@@ -12,16 +12,17 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// All commands of the lab and of the challenge behave as their pages say; the lab's with the docker client and with
-/// panal.
+/// Tests that all commands on the manual's lab and challenge pages behave as described. The lab's commands run
+/// with both `docker` and `panal`.
 class GuideIT {
     private static final Path LAB = Guide.page("start/lab.md");
     private static final Path CHALLENGE = Guide.page("start/challenge.md");
     private static final Duration TIMEOUT = Duration.ofMinutes(20);
 
-    /// The page's block of the lab's own commands, which [LabIT] runs.
+    /// A regex for the page's block of `panal lab` commands, which is skipped here because [LabIT] runs the
+    /// commands.
     private static final String LAB_COMMANDS_BLOCK = "```sh\n(panal lab( status| stop| start| rm)? +#.*\n){5}```";
-    /// Commands that may be repeated.
+    /// Matches the idempotent commands, which can be run once with each client.
     private static final Pattern IDEMPOTENT_COMMAND = Pattern.compile(
             "docker ((node|service) (ls|ps|inspect|logs)|swarm join-token|node (update|promote|demote))\\b.*");
 
@@ -61,8 +62,11 @@ class GuideIT {
         Guide.compare(CHALLENGE, ran.out().replace(place.network(), "192.168.66."));
     }
 
-    /// Without a docker client, readers type panal instead of docker. Commands that may be repeated run with both
-    /// clients; the others alternate between them. Only docker has commands for containers.
+    /// Returns the commands to run for a line of the page, because readers without a Docker client type `panal`
+    /// instead of `docker`.
+    ///
+    /// Idempotent commands run with both clients; other commands alternate between the clients. Only `docker` has
+    /// commands for containers.
     private List<String> clientVariants(String line) {
         if (!line.startsWith("docker ") || line.contains("docker ps")) {
             return List.of(line);
@@ -75,7 +79,7 @@ class GuideIT {
         return List.of(isTurnOfDocker ? line : command);
     }
 
-    /// Replaces the page's network and program by the test's own.
+    /// Rewrites a line of the page to use the test's network and the already built program.
     private String adaptToTestEnvironment(String line) {
         return line.replace("192.168.66.", place.network())
                 .replace(

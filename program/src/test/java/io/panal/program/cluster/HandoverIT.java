@@ -8,15 +8,16 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// No request fails while tasks are replaced, in either order, through published ports and virtual addresses.
+/// Tests that no request through a published port or a virtual IP fails while tasks are replaced, in stop-first
+/// and in start-first order.
 @OnSharedCluster
 class HandoverIT {
     private static final String NAME = "handover";
     private static final String CALLER = "handover-caller";
-    /// An entry node that also runs tasks.
+    /// The node that the test drains, which both receives ingress traffic and runs tasks.
     private static final String DRAINED_NODE = "worker-1";
 
-    /// An updated task needs a second before it listens, and has no health check.
+    /// The service's command. An updated task starts listening only after a second, and has no health check.
     private static final String SERVE = "test -z \"$STEP\" || sleep 1; exec nginx -g 'daemon off;'";
 
     private static final String REQUEST_LOOP = "while sleep 0.02; do "

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Tasks whose files lie on their hosts: on shares that are missing or silent, and on local disks.
+/// Tests tasks that depend on host paths: missing or unresponsive network shares, and local disks.
 class HostPathsIT extends OnApplicationSwarm {
     @Test
     void aMissingBindSourceIsCreatedOnlyOnRequestOrOnANamedNode() throws IOException {

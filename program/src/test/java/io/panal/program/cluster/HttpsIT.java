@@ -25,8 +25,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Routes on three managers, with real HAProxy, Pebble, curl and Chromium. Machine `c` has HAProxy 3.0, and the others
-/// this host's.
+/// Tests HTTPS routes on three managers, with real HAProxy, Pebble, curl and Chromium. Machine `c` runs HAProxy
+/// 3.0, and the other machines run this host's version.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class HttpsIT {
     private static final List<String> MACHINES = List.of("a", "b", "c");
@@ -243,7 +243,8 @@ class HttpsIT {
         docker("service rm pay").requireSuccess();
     }
 
-    /// HAProxy 2.6 does neither.
+    /// Verifies that the proxy propagates a disconnect from the task to the client, and from the client to the
+    /// task. HAProxy 2.6 does neither.
     @Test
     void aDisconnectPropagatesBetweenClientAndTask() throws Exception {
         create("poll", "--label=io.panal.https=poll.test:8080").requireSuccess();
@@ -324,7 +325,8 @@ class HttpsIT {
         docker("service rm typo").requireSuccess();
     }
 
-    /// Posts to all nodes without a pause, on kept connections and on new ones; some requests take a second.
+    /// Continuously sends POST requests to all nodes, over keep-alive and new connections, and asserts on close
+    /// that no request failed. Some requests take a second.
     private final class LoadGenerator implements AutoCloseable {
         private final List<Thread> threads = new ArrayList<>();
         private final List<String> failures = new CopyOnWriteArrayList<>();
@@ -370,7 +372,8 @@ class HttpsIT {
                         .strip());
     }
 
-    /// With one replica, the requests must wait for the next task.
+    /// Verifies that no request fails during an update, a rollback and a drain. With a single replica, the proxy
+    /// must hold requests until the next task is ready.
     @ParameterizedTest(name = "replicas: {0}")
     @ValueSource(ints = {1, 2})
     void noRequestFailsWhileTasksAreReplaced(int replicas) {
@@ -380,8 +383,8 @@ class HttpsIT {
                 replicas + "/" + replicas,
                 () -> panal("service ls -f name=web --format {{.Replicas}}").requireSuccess());
         try (var _ = new LoadGenerator()) {
-            // The new tasks have another port, and the only one starts more slowly than HAProxy repeats a refused
-            // connection.
+            // The new tasks use another port. A single replica takes longer to start than HAProxy retries a
+            // refused connection.
             docker(
                             "service update -d --no-resolve-image --env-add=START=%d --env-add=PORT=9090 --label-add=io.panal.https=web.test:9090 --update-monitor=1s --rollback-monitor=1s web"
                                     .formatted(replicas == 1 ? 4000 : 500))
@@ -556,7 +559,8 @@ class HttpsIT {
         docker("service rm own_a weak").requireSuccess();
     }
 
-    /// `GuardsTest` has the guards themselves.
+    /// Verifies that every node receives a route's passwords and reaches the route's auth service. `GuardsTest`
+    /// covers the behaviour of the guards.
     @Test
     void everyNodeGetsThePasswordsAndFindsTheAuthService() {
         Path users = place.storage().resolve("users");

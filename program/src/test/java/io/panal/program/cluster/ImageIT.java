@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// Images, from the registry to the tasks and back.
+/// Tests pulling, pushing and building images, and the distribution of images to the nodes that run tasks.
 @OnSharedCluster
 class ImageIT {
     private static final String NAME = "pulled";
@@ -73,7 +73,8 @@ class ImageIT {
         assertThat(cluster.machinesOf(NAME)).containsExactly("worker-2");
     }
 
-    /// Several clients pull it at once on one machine, and all machines do so.
+    /// Verifies that no task is rejected when every machine pulls the same new image for several services
+    /// concurrently.
     @Test
     void anUncachedImageIsPulledForSixServicesConcurrently() throws Exception {
         List<String> services = IntStream.rangeClosed(1, 6)
@@ -110,7 +111,7 @@ class ImageIT {
         }
     }
 
-    /// An image with a layer that no machine has.
+    /// Pushes an image with a layer that no machine has stored, and returns the image's reference.
     private String pushUncachedImage() throws IOException {
         String image = cluster.image("fresh") + ":1";
         Path context = Files.createDirectory(place.storage().resolve("context"));
@@ -125,7 +126,8 @@ class ImageIT {
         return image;
     }
 
-    /// One of the machines has another image with this name.
+    /// Verifies that an image built on a manager runs on all nodes without a push, even on a node that has a
+    /// different image of the same name.
     @Test
     void anImageThatWasBuiltOnOneManagerRunsOnAllMachines() throws IOException {
         String image = "built-here";
@@ -158,7 +160,8 @@ class ImageIT {
                 .isEqualTo(id);
     }
 
-    /// Tools send no digest, and force an update after each build.
+    /// Verifies that a worker runs each new build of a tag, although the service's spec has no digest. Deployment
+    /// tools send no digest, and force an update after each build.
     @Test
     void eachBuildOfATagReachesAWorkerThoughTheServiceHasNoDigest() throws IOException {
         Path context = Files.createDirectory(place.storage().resolve("tagged"));

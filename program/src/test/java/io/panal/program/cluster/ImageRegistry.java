@@ -11,16 +11,17 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 
-/// A registry on this host for the machines of one place, which also use it as their mirror.
+/// An image registry on the test host that serves the machines of a [MachineFixture], also as a registry mirror.
 ///
-/// Its images are made once, in the cache that the lab and the playground use too.
+/// The images are built once, in the cache that the lab and the playground also use.
 record ImageRegistry(RegistryServer server, String host) implements AutoCloseable {
     static final Path CACHE = Path.of("/var/cache/panal/images");
     private static final int PORT = 5000;
 
-    /// The place must have a machine, because only then this host has its address.
+    /// Starts a registry for the test's machines, and pushes the named images. At least one machine must exist,
+    /// because only then does this host have an address in the machines' network.
     ///
-    /// @param names such as `nginx`; machines pull `library/postgres:15` as `postgres:15`
+    /// @param names the image names, such as `nginx`; machines pull `library/postgres:15` as `postgres:15`
     static ImageRegistry start(MachineFixture place, String... names) throws IOException {
         var address = new InetSocketAddress(place.host(), PORT);
         var registry =

@@ -11,7 +11,8 @@ import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// The ingress network grows while its tasks run. Its first subnet has five addresses here.
+/// Tests that the ingress network grows while tasks are running. The first subnet has only five addresses in this
+/// test.
 class IngressIT {
     private static final String SERVE = "mkdir /www; hostname >/www/index.html; exec httpd -f -h /www";
 
@@ -86,7 +87,7 @@ class IngressIT {
         place.docker(machine, "import", archive.toString(), "web").requireSuccess();
     }
 
-    /// Waits until thirty requests in a row succeed, and all tasks answer some of them.
+    /// Waits until thirty consecutive requests succeed and every task has responded at least once.
     ///
     /// @return the tasks' host names
     private Set<String> awaitResponses(String machine, String address, int tasks) {

@@ -10,11 +10,13 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
-/// A lab that fails, is interrupted, and is switched off; then its dashboard.
+/// Tests that `panal lab` recovers from a failure, from Ctrl-C and from a stop, and then tests the lab's
+/// dashboard.
 class InterruptedLabIT extends OnOneLab {
     private static final String FIRST = "docker-swarm-manager-1";
 
-    /// Beginnings of output lines: while machines are created, nodes join and tasks start.
+    /// The prefixes of the output lines at which the lab is interrupted: while machines are created, nodes join
+    /// and tasks start.
     private static final List<String> INTERRUPTION_POINTS =
             List.of("  $ panal machine create", "4. Join the managers", "7. Scale it");
 
@@ -75,8 +77,11 @@ class InterruptedLabIT extends OnOneLab {
         assertNoLeftovers();
     }
 
-    /// Does what a terminal does at Ctrl-C: signals every process in the foreground. In a shell's background, where
-    /// tests may run, processes ignore the signal.
+    /// Starts the lab, and simulates Ctrl-C by sending SIGINT to the process group once an output line has the
+    /// prefix.
+    ///
+    /// Restores the default signal handling first, because processes ignore SIGINT in a shell's background, where
+    /// tests may run.
     private void interruptAt(String linePrefix) throws IOException, InterruptedException {
         Path out = Files.createTempFile(outputs, "lab", ".out");
         Path err = Files.createTempFile(outputs, "lab", ".err");

@@ -9,9 +9,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// `panal swarm invite`: one line brings the manager's package to a host, and the host into the swarm.
+/// Tests `panal swarm invite`, whose single command line installs the manager's package on a host and joins the
+/// host to the swarm.
 ///
-/// The machines have their daemons already; the package is a small one with the script that makes it anew.
+/// The machines already run daemons, so the package is a small stub with the repackaging script.
 class InviteIT {
     static final String PACKAGE = """
             set -e
@@ -59,7 +60,7 @@ class InviteIT {
         ProcessResult invited = place.panal("first", "swarm", "invite");
         String line = invited.requireSuccess();
         assertThat(line.lines()).hasSize(1);
-        // Not every host that tests run on has sudo, and who is root needs none.
+        // Not every test host has sudo, and root does not need sudo.
         String asRoot = line.replace("| $(command -v sudo) sh", "| sh");
 
         ProcessResult joined = place.runInside("fresh", asRoot);

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/// A swarm whose nodes use IPv6 between each other. One of them also has IPv4.
+/// Tests a swarm whose nodes communicate over IPv6. The manager also has an IPv4 address.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class Ipv6IT {
     private static final String MANAGER = "fd00:6::1";

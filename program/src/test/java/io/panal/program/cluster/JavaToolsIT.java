@@ -13,10 +13,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/// What Java teams build and test with, in the versions of its day, on the challenge's backend.
+/// Tests Java build and test tools (Testcontainers, Jib, docker-maven-plugin, buildah) against Panal, in the
+/// versions current at the time of writing, with the challenge's backend.
 ///
-/// `spring-boot:build-image` is not among them: it needs a builder image of buildpacks, which only a public
-/// registry has.
+/// `spring-boot:build-image` is omitted, because the required buildpacks builder image is available only from a
+/// public registry.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class JavaToolsIT {
     private static final String MACHINE = "tools";
@@ -45,9 +46,9 @@ class JavaToolsIT {
     private void maven(String... words) {
         Map<String, String> environment = new TreeMap<>(place.tlsEnvironment(MACHINE));
         environment.put("JAVA_HOME", System.getProperty("java.home"));
-        // Maven and the tests that it starts end before the second compiler pays off.
+        // Maven and the forked tests exit before the C2 JIT compiler pays off.
         environment.put("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
-        // Its cleanup container needs an image that only the public registry has.
+        // Testcontainers' cleanup container needs an image that only the public registry has.
         environment.put("TESTCONTAINERS_RYUK_DISABLED", "true");
         List<String> line = new ArrayList<>(List.of("mvn", "-q", "-B", "-f", backend.toString()));
         line.addAll(List.of(words));
@@ -86,7 +87,8 @@ class JavaToolsIT {
                 .isEqualTo("/backend.jar");
     }
 
-    /// buildah has its own image store, so it gets images from the registry, and hands them back as archives.
+    /// Verifies that buildah can build from an image in the node's registry. buildah has a separate image store,
+    /// and therefore pulls from the registry and returns the result as an archive.
     @Test
     void buildahPullsFromTheRegistryOfTheNode() {
         String base = "127.0.0.1:5000/java";

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/// Numbered lines outlive their tasks, their receiver and the daemon.
+/// Tests that no log line is lost when tasks are removed, the log receiver is down, or the daemon restarts.
 class KeptLogsIT extends OnApplicationSwarm {
     private static final String KILL_DAEMON = "kill -9 $(pgrep -f '^[^ ]*java .*Main daemon')";
 

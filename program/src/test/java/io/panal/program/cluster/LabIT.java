@@ -7,7 +7,8 @@ import java.util.List;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
-/// One pass through Panal on one cluster: a user makes the lab, does the challenge, and goes on with its stack.
+/// Tests Panal end to end on a single cluster: a user creates the lab, completes the challenge, and then operates
+/// the challenge's stack.
 class LabIT extends OnOneLab {
     private static final List<String> MANAGERS =
             List.of("docker-swarm-manager-1", "docker-swarm-manager-2", "docker-swarm-manager-3");
@@ -21,7 +22,8 @@ class LabIT extends OnOneLab {
         assertThat(lab("status").requireSuccess()).contains("docker-swarm-worker-3", " Leader ", "10/10");
     }
 
-    /// The exercise itself checks the content of the pages.
+    /// Verifies that `panal lab challenge` builds and deploys the stack, and reaches the stack's HTTPS route. The
+    /// command also checks the content of the pages.
     @Test
     @Order(2)
     void theChallengesStackIsBuiltDeployedAndReachedByItsRoute() {
@@ -31,7 +33,8 @@ class LabIT extends OnOneLab {
         place.docker(FIRST, "service", "scale", "-d", "challenge_backend=1").requireSuccess();
     }
 
-    /// An empty database would fill itself with the other greetings again, so this test adds one.
+    /// Verifies that `panal volume move` moves the database together with the data. The test inserts an extra row,
+    /// because an empty database would be seeded with the default greetings again.
     @Test
     @Order(3)
     void theDatabaseMovesWithItsRows() {
@@ -94,7 +97,8 @@ class LabIT extends OnOneLab {
                 .requireSuccess();
     }
 
-    /// The request passes the machine's proxy, a frontend, a backend and the database.
+    /// Waits until the machine serves the Italian greeting that the test inserted. The request passes the
+    /// machine's proxy, a frontend, a backend and the database.
     private void awaitInsertedGreeting(String machine) {
         String root = place.panal(machine, "route", "ca").requireSuccess();
         String curl =

@@ -21,20 +21,24 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Generates specs that are large in one respect each: one for each label that deployers may write, and one for each
-/// list and map of a spec. Both come from the code, so a new label or field is here without a change.
+/// Generates service specs that are each large in a single dimension: a spec for each label that deployers may
+/// write, and for each list and map field. Labels and fields are discovered from the code, so additions are
+/// covered automatically.
 final class LargeSpecs {
     static final String CONTAINER = "/TaskTemplate/ContainerSpec";
 
-    /// Makes a spec large in one respect.
+    /// A named dimension in which a service spec can be enlarged, such as a list field or a label.
     record Shape(String name, Inflation inflation) {}
 
     interface Inflation {
-        /// @param size the number of elements, from 1
+        /// Enlarges the spec in place, in a single dimension.
+        ///
+        /// @param size the number of elements, at least 1
         void apply(ObjectNode spec, int size);
     }
 
-    /// Elements for the lists whose texts have a syntax. `#` is the element's number, and `@` the stack.
+    /// The element templates, by field name, for lists whose elements must follow a syntax. `#` stands for the
+    /// element's number, and `@` for the stack's name.
     private static final Map<String, String> ELEMENT_TEMPLATES = Map.of(
             "Env", "'A#={{.Task.Slot}}'",
             "Hosts", "'192.0.2.1 h#'",
@@ -105,7 +109,7 @@ final class LargeSpecs {
         }
     }
 
-    /// Mounts a volume of the stack, and returns the labels of the mount.
+    /// Adds a mount of a stack volume to the spec, and returns the mount's labels.
     static ObjectNode mount(ObjectNode spec, String volume) {
         return spec.withArray(CONTAINER + "/Mounts")
                 .addObject()
@@ -116,7 +120,8 @@ final class LargeSpecs {
                 .put(Deployment.STACK, stackOf(spec));
     }
 
-    /// Adds a label with those that it needs. A value that is no list, free text or JSON has only one size.
+    /// Adds a label with `size` elements, and the label's prerequisites. The size is ignored unless the value is a
+    /// list, free text or JSON.
     static void addLabel(Setting<?> label, int size, ObjectNode labels, ObjectNode spec) {
         label.prerequisite().ifPresent(needed -> addLabel(needed, 1, labels, spec));
         String host = spec.path("Name").asString().replace('_', '-') + ".test";
@@ -141,7 +146,8 @@ final class LargeSpecs {
         satisfyCrossLabelRules(label, labels, spec);
     }
 
-    /// Satisfies the rules about several labels, which the table does not have.
+    /// Adjusts the labels and the spec to satisfy validation rules that involve several labels, which the label
+    /// table does not describe.
     private static void satisfyCrossLabelRules(Setting<?> label, ObjectNode labels, ObjectNode spec) {
         if (label.equals(Label.SCALE_MAX)) {
             labels.put(Label.SCALE_CPU.key(), "1");
@@ -174,7 +180,7 @@ final class LargeSpecs {
         return spec.path("Labels").path(Deployment.STACK).asString();
     }
 
-    /// Parses JSON with single quotes.
+    /// Parses JSON in which single quotes replace double quotes.
     static JsonNode json(String text) {
         return Codec.JSON.parse(text.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
     }

@@ -17,7 +17,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.node.ObjectNode;
 
-/// The leader's work and memory for single requests of deployers, with ten deployers and 256 MB of heap.
+/// Tests the limits on the leader's CPU time and memory for individual requests of deployers (non-admin users),
+/// with ten deployers and 256 MB of heap.
 class LeaderBudgetTest {
     private final MeteredLeader leader = new MeteredLeader();
     private final List<FullStack> stacks = leader.addStacks();

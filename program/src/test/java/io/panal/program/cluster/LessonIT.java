@@ -27,20 +27,20 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// The lab's lessons on real machines: each check fails before its step is done, and passes after the step's
-/// solution; and the commands that its text and hint offer succeed.
+/// Tests the lab's lessons on real machines: each step's check fails before the solution and passes afterwards,
+/// and the commands offered in the step's text and hint succeed.
 ///
-/// Those that the page's own tests do not solve by clicks (`web/page/test/lesson.test.mjs`); both go through the same
-/// machines, as a student may who keeps them from one lesson to the next.
+/// Covers the lessons that the web page's tests (`web/page/test/lesson.test.mjs`) do not solve by clicking. The
+/// lessons share the same machines, as for a student who keeps the machines between lessons.
 class LessonIT {
-    /// `-Dpanal.lessons=what-if` runs only that one.
+    /// The lessons to test. For example, `-Dpanal.lessons=what-if` selects a single lesson.
     private static final List<String> LESSONS =
             List.of(System.getProperty("panal.lessons", "managing,challenge,scaling,what-if")
                     .split(","));
 
     private static final String REMOVE_ALL_SERVICES = "docker service ls -q | xargs -r docker service rm";
     private static final Pattern OFFERED_COMMANDS = Pattern.compile("```\\w*\n([^`]*)```\\{\\{exec (\\w+)}}");
-    /// What a solution adds to a command of the text.
+    /// Matches the flags and quotes that a step's solution adds to a command from the lesson's text.
     private static final Pattern SOLUTION_EXTRAS =
             Pattern.compile(" --detach| --quiet| --update-parallelism \\d+| \\|\\| exit|\"");
 
@@ -90,7 +90,7 @@ class LessonIT {
         }
     }
 
-    /// Runs the commands of a step's text and hint, except for the lines that its solution has just run.
+    /// Runs the commands of a step's text and hint, except for the lines that the step's solution has just run.
     private static void runOffered(Step step, MachineShell shell) throws IOException {
         List<String> solved = step.scripts().solution().stream()
                 .flatMap(script -> script.parts().stream())

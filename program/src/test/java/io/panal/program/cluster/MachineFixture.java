@@ -25,10 +25,10 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-/// A storage of machines for tests, in a directory and a network of its own.
+/// An isolated environment for a test's machines, with a dedicated storage directory and network.
 ///
-/// Our own commands run in this process, which saves each the start of a virtual machine. That they also run as a
-/// program is shown by the tests of the guide, of the lab and of the launcher.
+/// Panal's commands run in the test process, which avoids starting a JVM for each command. The tests of the guide,
+/// the lab and the launcher cover running Panal as a separate program.
 final class MachineFixture implements AutoCloseable {
     private final Path launcher;
     private final Path storage;
@@ -61,7 +61,7 @@ final class MachineFixture implements AutoCloseable {
         return storage;
     }
 
-    /// The prefix of the storage's kernel objects.
+    /// Returns the name prefix of this environment's kernel objects, such as cgroups.
     String key() {
         return site().key();
     }
@@ -70,12 +70,12 @@ final class MachineFixture implements AutoCloseable {
         return MachineSite.forInstallation(storage, launcher.getParent());
     }
 
-    /// This host's address in the machines' network.
+    /// Returns the test host's IP address in the machines' network.
     String host() {
         return network + "1";
     }
 
-    /// The beginning of the machines' addresses, such as `192.168.160.`.
+    /// Returns the common prefix of the machines' IP addresses, such as `192.168.160.`.
     String network() {
         return network;
     }
@@ -84,7 +84,7 @@ final class MachineFixture implements AutoCloseable {
         return host() + "/24";
     }
 
-    /// Runs `panal machine ...`.
+    /// Runs `panal machine` with the arguments, on this environment's storage.
     ProcessResult machine(String... words) {
         Map<String, String> environment = Map.of(
                 "MACHINE_STORAGE_PATH",
@@ -102,12 +102,12 @@ final class MachineFixture implements AutoCloseable {
         machine(words.toArray(String[]::new)).requireSuccess();
     }
 
-    /// Creates machines with their own disks, so that `kill` loses all that they have not flushed.
+    /// Creates machines with separate disks, so that `kill` loses all unflushed writes.
     void createWithDisks(List<String> names) {
         create(Stream.concat(Stream.of("--disk-size=20g"), names.stream()).toArray(String[]::new));
     }
 
-    /// Runs the docker client on a machine, with the settings of `panal machine env`.
+    /// Runs the stock Docker client against a machine's daemon, with settings equivalent to `panal machine env`.
     ProcessResult docker(String machine, String... words) {
         List<String> line = new ArrayList<>(List.of(docker.toString()));
         line.addAll(List.of(words));
@@ -121,12 +121,13 @@ final class MachineFixture implements AutoCloseable {
         return Commands.run(clientEnvironment(machine), line);
     }
 
-    /// Runs panal's own client in the same way. It asks the API from this process, so use it to wait for something.
+    /// Runs Panal's client in this process against a machine's daemon. Starts no process, and is therefore the
+    /// better choice for polling.
     ProcessResult panal(String machine, String... words) {
         return runCliInProcess(clientEnvironment(machine), List.of(words));
     }
 
-    /// Runs a command in a machine as root.
+    /// Runs a Bash script as root inside a machine, with the default timeout.
     ProcessResult runInside(String machine, String script) {
         return runInside(machine, script, Commands.TIMEOUT);
     }
@@ -141,15 +142,17 @@ final class MachineFixture implements AutoCloseable {
         }
     }
 
-    /// Runs an operation while these machines have ten times the CPU weight of the other tests on this host.
+    /// Runs an operation while this environment's machines have ten times the CPU weight of the other tests on
+    /// this host.
     ///
-    /// On a server, the daemon's nice value of -10 gives it that advantage. In a machine, the nice value counts
-    /// only inside the machine's cgroup.
+    /// On a server, the daemon's nice value of -10 provides that priority. In a test machine, the nice value
+    /// applies only inside the machine's cgroup.
     void withCpuPriority(Runnable operation) throws IOException {
         withCpuPriority("", operation);
     }
 
-    /// Gives one machine that advantage over the others, as if they were on other hosts.
+    /// Runs an operation while a single machine has ten times the CPU weight of the other machines, as if the
+    /// machines were on separate hosts.
     void withCpuPriority(String machine, Runnable operation) throws IOException {
         Path shares = Path.of("/sys/fs/cgroup/cpu", key(), machine, "cpu.shares");
         Path weight = Files.exists(shares) ? shares : Path.of("/sys/fs/cgroup", key(), machine, "cpu.weight");
@@ -170,7 +173,7 @@ final class MachineFixture implements AutoCloseable {
         return addresses.computeIfAbsent(machine, name -> machine("ip", name).requireSuccess());
     }
 
-    /// The id of the machine's first process on the host.
+    /// Returns the host PID of the machine's init process.
     long initPid(String machine) {
         try {
             Path file =
@@ -181,13 +184,13 @@ final class MachineFixture implements AutoCloseable {
         }
     }
 
-    /// The machine's engine socket, as this host sees it.
+    /// Returns the path on the test host of the machine's Engine API socket.
     Path socket(String machine) {
         return Path.of("/proc/%d/root/run/panal/docker.sock".formatted(initPid(machine)));
     }
 
-    /// How a client reaches a machine: through its socket while it is running, which saves TLS handshakes,
-    /// otherwise as `panal machine env` says.
+    /// Returns the environment variables with which a client reaches a machine. Uses the Unix socket while the
+    /// machine is running, which avoids TLS handshakes, and otherwise the settings of `panal machine env`.
     Map<String, String> clientEnvironment(String machine) {
         String configuration = storage.resolve("no-docker-config").toString();
         try {
@@ -201,7 +204,7 @@ final class MachineFixture implements AutoCloseable {
         return tlsEnvironment(machine);
     }
 
-    /// The variables that `panal machine env` sets.
+    /// Returns the environment variables that `panal machine env` sets to reach a machine over TLS.
     Map<String, String> tlsEnvironment(String machine) {
         Path certificates = storage.resolve("machines").resolve(machine);
         return Map.of(
@@ -244,7 +247,7 @@ final class MachineFixture implements AutoCloseable {
         }
     }
 
-    /// Waits until a volume's standby has all that was written before this call.
+    /// Waits until a volume's standby (the replica on another node) contains all data written before this call.
     void awaitStandby(String manager, String volume) {
         Instant now = Instant.now();
         Eventually.untilAsserted(() -> {
@@ -256,7 +259,9 @@ final class MachineFixture implements AutoCloseable {
         });
     }
 
-    /// Returns a daemon's metric, by its name without `panal_`.
+    /// Returns the value of a Prometheus metric of the machine's daemon.
+    ///
+    /// @param name the metric's name without the prefix `panal_`
     double readMetric(String machine, String name) {
         String text = Commands.run(
                         Map.of(),

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Creating, using and removing machines with `panal machine`.
+/// Tests creating, using and removing machines with `panal machine`.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MachineIT {
@@ -89,7 +89,8 @@ class MachineIT {
     @Test
     void aKilledMachineComesBackWithItsData() {
         place.runInside("solo", "echo kept >/root/file && sync").requireSuccess();
-        // As `docker pause` does. Version 2 of control groups has no such directory, and kills frozen processes.
+        // Freezes a process like `docker pause`. Cgroup v2 has no freezer directory, and can kill frozen
+        // processes.
         place.runInside("solo", """
                 cd /sys/fs/cgroup/freezer 2>/dev/null || exit 0
                 setsid sleep 1000 </dev/null >/dev/null 2>&1 &
@@ -144,7 +145,7 @@ class MachineIT {
         String bridge =
                 Commands.run("ip", "route", "get", place.address("solo")).requireSuccess().split(" ")[2];
         String cable = bridge.replace("panal", "other");
-        // The lowest hardware address is the one that a bridge borrows.
+        // By default, a bridge adopts the lowest MAC address among the attached ports.
         Commands.run("ip", "link", "add", cable, "address", "00:00:00:00:00:02", "master", bridge, "type", "veth")
                 .requireSuccess();
         try {

@@ -10,7 +10,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 
-/// Prints the last lines of the daemons' logs when a test fails, because the logs are deleted with their machines.
+/// Prints the last lines of the daemons' logs when a test fails, because the logs are deleted together with the
+/// machines.
 ///
 /// JUnit finds this class through `META-INF/services`.
 public final class MachineLogs implements TestExecutionExceptionHandler {
@@ -48,7 +49,8 @@ public final class MachineLogs implements TestExecutionExceptionHandler {
                 String.join("\n", lines.subList(Math.max(0, lines.size() - LINES), lines.size())));
     }
 
-    /// Omits a line whose text, after its time, one of the last few lines has: retries would hide their cause.
+    /// Returns the log without the lines that repeat a recent line, ignoring timestamps. Otherwise retry messages
+    /// would hide the cause of the retries.
     private static List<String> withoutRepeats(List<String> lines) {
         List<String> kept = new ArrayList<>();
         for (String line : lines) {

@@ -26,9 +26,10 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Follows the manual's guides on three servers, as a reader does: one after the other, in a shell on `server-1`.
+/// Runs the manual's guides on three servers as a reader would: in sequence, in a shell on `server-1`.
 ///
-/// A block that begins with `# on NAME` changes the server. `-Dpanal.rewrite=true` writes the outputs into the pages.
+/// A block that begins with `# on NAME` switches the server. `-Dpanal.rewrite=true` writes the outputs into the
+/// pages.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ManualIT {
@@ -47,7 +48,7 @@ class ManualIT {
     @BeforeAll
     void prepare() throws IOException {
         place.create(SERVERS.toArray(String[]::new));
-        // The place remembers them: a machine without power tells none.
+        // Caches the addresses, because a powered-off machine reports no address.
         SERVERS.forEach(place::address);
         registry = ImageRegistry.start(place, "library/nginx", "library/postgres");
         s3 = new ProcessBuilder(
@@ -183,8 +184,10 @@ class ManualIT {
         return place.panal(FIRST, words).requireSuccess();
     }
 
-    /// @param actionsBetweenParts what the reader does before the second part of the page, and before each later
-    /// one
+    /// Runs the commands of a manual page, and compares the output with the page. Each `# on NAME` block begins a
+    /// new part.
+    ///
+    /// @param actionsBetweenParts the reader's actions before the second part and before each later part
     private void runGuide(String name, Runnable... actionsBetweenParts) throws IOException {
         Iterator<Runnable> next = List.of(actionsBetweenParts).iterator();
         Path page = Guide.page(name);
@@ -216,7 +219,8 @@ class ManualIT {
         return pattern.matcher(text).results().findFirst();
     }
 
-    /// Replaces what the reader fills in by the test's own, and PostgreSQL 15 by that of this host's Debian.
+    /// Replaces the placeholders in a line of a guide with the test's values, and PostgreSQL 15 with the version
+    /// in this host's Debian.
     private String adaptToTestEnvironment(String line) {
         if (line.matches("AWS_\\w+=YOUR_\\w+")) {
             return "";

@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/// What the members of a cluster need to find each other, with the stock client. The hosts' DNS server never
-/// answers.
+/// Tests the DNS names with which members of a clustered application, such as etcd, discover each other, using the
+/// stock Docker client. The hosts' DNS server never responds.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MemberNamesIT {
@@ -66,7 +66,9 @@ class MemberNamesIT {
                 () -> assertThat(shell("cat /run/queries")).contains("'\\x03www\\x04corp", "other", "db-77"));
     }
 
-    /// The hook lets the witness send a key to its task, by the slot's name.
+    /// Verifies that a task stays reachable during the pre-stop hook on an update, a drain, a shutdown and a
+    /// scale-down. The hook makes the witness container send a Redis key to the task, addressed by the slot's
+    /// name.
     @Test
     @Order(2)
     void aTaskIsReachableDuringItsHookWhateverStopsIt() {
@@ -91,14 +93,15 @@ class MemberNamesIT {
         return shell("docker exec witness redis-cli get hooks");
     }
 
-    /// @return the node of the next task
+    /// Waits until the pre-stop hook has run `count` times, and returns the node of the replacement task.
     private String awaitHooks(int count) {
         Eventually.awaitEqual("hooks", Integer.toString(count), this::hookCount);
         return Eventually.awaitMatch("a task", () -> swarm.nodesOf("giver"), nodes -> nodes.size() == 1)
                 .getFirst();
     }
 
-    /// The check has no start period, so a member without a majority is killed again and again.
+    /// Verifies that etcd forms a cluster and recovers from quorum loss, although the health check requires
+    /// quorum. The check has no start period, so a member without a majority is killed repeatedly.
     @Test
     @Order(3)
     void etcdBootstrapsAndRecoversWithAHealthCheckThatNeedsQuorum() {

@@ -17,8 +17,10 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// What hosts go through over the years. The steps share three machines, which begin as managers; each step needs
-/// the ones before it.
+/// Tests swarm membership through the incidents of a host's lifetime: full disks, address changes, clones, clock
+/// jumps and expired certificates.
+///
+/// The tests share three machines that begin as managers, and each test depends on the preceding tests.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MembershipIT {
@@ -271,7 +273,7 @@ class MembershipIT {
         Eventually.awaitEqual("the rows", rows, () -> place.runInside("one", request).out());
     }
 
-    /// Runs the line that the manager prints.
+    /// Joins the machine to the swarm with the command that `docker swarm join-token` prints.
     private void join(String machine, String role) {
         docker(machine, docker("one", "swarm join-token " + role).requireSuccess().replaceFirst("(?s).*docker ", ""))
                 .requireSuccess();
@@ -291,7 +293,8 @@ class MembershipIT {
         return address;
     }
 
-    /// Gives `three` a copy of the identity and the volumes of `two`, and waits for its refusal.
+    /// Copies the identity and volumes of machine `two` to machine `three`, and waits until `three` is rejected as
+    /// a clone.
     private void cloneTwo() {
         controlDaemon("three", "stop");
         String data = "/proc/%d/root/var/lib/panal/";

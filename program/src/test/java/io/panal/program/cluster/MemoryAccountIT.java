@@ -8,12 +8,13 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/// Six volumes with a standby and 14,000 long paths each end no daemon with 256 MB of heap.
+/// Tests that daemons with 256 MB of heap survive replicating six volumes, each with 14,000 long paths, to
+/// standbys.
 class MemoryAccountIT {
     private static final List<String> MACHINES = List.of("one", "two");
     private static final List<String> VOLUMES =
             IntStream.range(0, 6).mapToObj(number -> "big_v" + number).toList();
-    /// Creates 14,000 empty directories whose paths have 3,965 bytes.
+    /// A shell script that fills a volume with 14,000 empty directories whose paths have 3,965 bytes.
     private static final String FILL = """
             set -e
             cd /var/lib/panal/volumes/%s/_data

@@ -8,7 +8,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// A published port, used from outside and from the machines.
+/// Tests the routing mesh: access to a published port from outside the cluster and from the nodes.
 @OnSharedCluster
 class MeshIT {
     private static final String NAME = "mesh";
@@ -147,7 +147,7 @@ class MeshIT {
         cluster.awaitRunning(NAME, Integer.parseInt(replicas));
     }
 
-    /// The page, or empty if there is none.
+    /// Returns the page at the test's published port on the machine, or an empty string if the request fails.
     private String fetch(String machine) {
         return fetch(machine, port);
     }

@@ -55,15 +55,18 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import tools.jackson.databind.node.JsonNodeFactory;
 
-/// A real [Manager] with three nodes that only report, in virtual time. It measures the work of each event in
-/// allocated bytes, which follow CPU time closely and do not depend on the host's load.
+/// Runs a real [Manager] in virtual time with three fake nodes that only send reports, and measures the cost of
+/// each event. The cost is in allocated bytes, which track CPU time closely and are independent of the host's
+/// load.
 final class MeteredLeader {
     static final long HEAP_BYTES = 256 << 20;
-    /// Code of the C1 compiler allocates a byte in about so many nanoseconds.
+    /// The approximate CPU time per allocated byte, in nanoseconds, for code from the C1 JIT compiler.
     private static final int NANOS_PER_BYTE = 6;
 
     private static final List<Id<Node>> NODES = List.of(new Id<>("node1"), new Id<>("node2"), new Id<>("node3"));
 
+    /// The allocated bytes and CPU time that the leader spent on an event.
+    ///
     /// @param cause the last request before the event
     record Cost(long bytes, Duration cpu, String event, String cause) {}
 
@@ -121,7 +124,8 @@ final class MeteredLeader {
         processEvent(new ManagerEvent.Led(++ids, view, NODES.getFirst(), new ManagerEvent.RandomSeeds(ids, "seed")));
     }
 
-    /// Starts a new leader from a snapshot; it examines everything, and sends each node all of its orders.
+    /// Starts a new leader from a snapshot. The new leader reconciles all objects, and sends each node the full
+    /// orders.
     void failOver() {
         cause = "failover";
         view = Snapshot.read(Snapshot.write(view));
@@ -129,7 +133,7 @@ final class MeteredLeader {
         NODES.forEach(node -> connect(node, HEAP_BYTES));
     }
 
-    /// Lets the last node fall silent.
+    /// Simulates the loss of the last node by stopping that node's heartbeats and reports.
     void loseNode() {
         cause = "loss of a node";
         sessions.remove(NODES.getLast());
@@ -169,7 +173,7 @@ final class MeteredLeader {
                 .toList();
     }
 
-    /// Adds the deployers of all stacks, which are empty.
+    /// Adds a deployer for each test stack, and returns the still empty stacks.
     List<FullStack> addStacks() {
         return IntStream.range(0, FullStack.COUNT)
                 .mapToObj(
@@ -264,7 +268,8 @@ final class MeteredLeader {
         }
     }
 
-    /// Does the part of an effect that the daemon does in the leader's thread, and returns the rest.
+    /// Performs the part of an effect that the daemon runs in the leader's thread, mainly serialization, and
+    /// returns the remaining work.
     private Runnable encode(ManagerEffect effect) {
         if (effect instanceof ManagerEffect.Propose(long _, long number, Batch batch)) {
             byte[] entry = Codec.BINARY.write(batch);
@@ -304,7 +309,8 @@ final class MeteredLeader {
         }
     }
 
-    /// Reports that each volume is present, and that each round of a standby is done.
+    /// Reports, on behalf of a fake node, that each volume is present and each standby replication round is
+    /// complete.
     private void reportVolumes(Id<Node> node, Assignments orders) {
         List<VolumeReports.Report> reports = new ArrayList<>();
         for (VolumeOrder order : orders.volumes()) {

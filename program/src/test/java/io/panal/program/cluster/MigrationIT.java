@@ -24,7 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/// Follows the migration guide on three servers that have Docker and Panal; then the ways that go wrong.
+/// Runs the migration guide on three servers that have both Docker and Panal, and then tests failed and
+/// interrupted migrations.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MigrationIT {
@@ -47,7 +48,8 @@ class MigrationIT {
         Optional.ofNullable(swarm).ifPresent(DockerSwarm::close);
     }
 
-    /// Runs the commands of one step of the guide. The fixture has installed the package.
+    /// Runs the commands of a step of the guide, and returns the output. Skips `apt install`, because the fixture
+    /// has already installed the package.
     private String runGuideStep(int step) {
         int start = printed.length();
         for (String command : commands(step)) {
@@ -94,7 +96,8 @@ class MigrationIT {
         return ran.output();
     }
 
-    /// Sends a signal to the command as soon as a condition holds; its output is in `said`.
+    /// Runs a command, and sends the signal as soon as the shell condition holds. The command's output is written
+    /// to the file `said`.
     private void interrupt(String command, String signal, String condition) {
         ProcessResult ran = run(
                 "set -m; : >said; %s >said 2>&1 & until %s; do kill -0 $! || break; sleep 0.1; done; kill -%s $!; wait $!"
@@ -112,7 +115,8 @@ class MigrationIT {
                 .requireSuccess();
     }
 
-    /// WordPress's rows, the files of a named and an anonymous volume, and the checksums of all secrets.
+    /// Returns the data that a migration must preserve: WordPress's rows, the files of a named and an anonymous
+    /// volume, and the checksums of all secrets.
     private String readApplicationData(String engine) {
         return sql(engine, "select * from wp_posts; select * from wp_users; select * from wp_terms") + requestNotesApp("");
     }
@@ -142,7 +146,7 @@ class MigrationIT {
                 .isEmpty());
     }
 
-    /// Prints the longest time between two answers of each site.
+    /// Runs an action, and prints each site's longest gap between two successful responses.
     private void measureDowntime(String what, Runnable action) {
         var isOver = new AtomicBoolean();
         try (var visitors = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -241,7 +245,8 @@ class MigrationIT {
         }
     }
 
-    /// Tasks have their secrets in memory, below the directories that are left out.
+    /// Verifies that the migration writes no secret to a file or a log. Tasks keep secrets in memory, below
+    /// directories that the search excludes.
     @Test
     @Order(4)
     void noSecretIsInAFileOrALog() {
@@ -305,7 +310,8 @@ class MigrationIT {
         assertThat(readApplicationData("panal")).isEqualTo(expectedData);
     }
 
-    /// Only the leader judges the labels of containers.
+    /// Verifies that a service is restarted in Docker if Panal rejects the service during a move. The test uses an
+    /// invalid container label, which only the leader validates.
     @Test
     @Order(8)
     void aServiceThatPanalRefusesRunsInDockerAgain() {

@@ -6,7 +6,8 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Moves a stack of the real Docker that has a cron job, and a plain container of another server on its overlay.
+/// Tests the migration of a stack from real Docker, where the stack has a cron job and shares an overlay with a
+/// standalone container on another server.
 class NeighboursIT {
     private static final List<String> MACHINES = List.of("one", "two");
     private static final String IN_PANAL = "DOCKER_HOST=unix:///run/panal/docker.sock ";

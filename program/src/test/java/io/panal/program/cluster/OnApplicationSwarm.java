@@ -10,7 +10,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
 
-/// A swarm with the image busybox for the tests of one class, each of which deploys the stack `s`.
+/// Provides the tests of a subclass with a shared three-node swarm and the image busybox. Each test deploys the
+/// stack `s`.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class OnApplicationSwarm {
     ApplicationSwarm swarm;
@@ -30,7 +31,8 @@ abstract class OnApplicationSwarm {
         swarm.close();
     }
 
-    /// Returns before the tasks run. In the file, `<<: *idle` makes a service that only waits.
+    /// Deploys a compose file as the stack `s`, without waiting for the tasks. In the file, `<<: *idle` defines a
+    /// service that only sleeps.
     ProcessResult deploy(String text) throws IOException {
         String idle = "x-idle: &idle {image: busybox, command: [sh, -c, 'trap \"exit 0\" TERM; sleep 9999 & wait']}\n";
         Path file = Files.writeString(swarm.place().storage().resolve("compose.yaml"), idle + text);
@@ -43,7 +45,7 @@ abstract class OnApplicationSwarm {
         return swarm.place().runInside(machine, script).requireSuccess();
     }
 
-    /// @return the node of its only task
+    /// Waits until the service has exactly one running task, and returns the task's node.
     String awaitRunning(String service) {
         Eventually.untilAsserted(() ->
                 assertThat(swarm.nodesOf(service)).as(() -> tasks(service)).hasSize(1));

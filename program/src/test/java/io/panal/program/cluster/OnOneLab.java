@@ -18,7 +18,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A lab of its own for the tests of one class, each of which builds on those before it.
+/// Provides the tests of a subclass with a dedicated `panal lab` cluster. The tests are ordered, and each test
+/// depends on the preceding tests.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 abstract class OnOneLab {
@@ -35,7 +36,7 @@ abstract class OnOneLab {
         place.close();
     }
 
-    /// There is no process, mount, address, firewall rule or file of the lab.
+    /// Asserts that no process, mount, address, firewall rule or file of the lab remains on the host.
     void assertNoLeftovers() throws IOException {
         String storage = place.storage().toString();
         try (Stream<ProcessHandle> processes = ProcessHandle.allProcesses()) {

@@ -6,7 +6,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/// Marks tests that share one [Cluster] with the other classes of their line in `setup/suites.txt`.
+/// Marks a test class that shares a [Cluster] with the other classes on the same line of `setup/suites.txt`.
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(SharedCluster.class)

@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Everyday commands of both clients, drawn at random, against PostgreSQL. Each keeps every acknowledged row, or
-/// is refused, or says what it leaves behind.
+/// Runs random everyday commands of both clients against a PostgreSQL service. Each command must keep every
+/// acknowledged row, be rejected, or warn about the data left behind.
 ///
 /// `-Dpanal.actions=200 -Dpanal.seed=N` runs a longer history.
 class OrdinaryActionsIT {
@@ -34,7 +34,7 @@ class OrdinaryActionsIT {
 
     private final SplittableRandom random = new SplittableRandom(Long.getLong("panal.seed", 1));
 
-    /// The acknowledged rows, by the volume and the path at which the database had it.
+    /// The acknowledged rows, keyed by the volume name and mount path that the database used for the write.
     private final Map<List<String>, Set<String>> rows = new HashMap<>();
 
     private ThreeManagers swarm;
@@ -109,7 +109,8 @@ class OrdinaryActionsIT {
                 runRandomClient("service", "scale", "-d", name + "=0").requireSuccess();
                 for (String machine : ThreeManagers.MACHINES) {
                     place.docker(machine, "container", "prune", "-f").requireSuccess();
-                    // It is asked to delete the volumes that no service mounts any more, and names them.
+                    // The prune explicitly deletes the volumes that no service mounts any more, and prints the
+                    // names.
                     List<String> deleted = place.docker(machine, "volume", "prune", "-af")
                             .requireSuccess()
                             .lines()
@@ -131,8 +132,11 @@ class OrdinaryActionsIT {
         };
     }
 
-    /// PostgreSQL refuses a volume that it has filled from above, and starts empty in one filled from below. Either
-    /// way the user is warned, and finds every row again at the former path.
+    /// Remounts the volume between the data directory and the parent directory, asserts a warning, and restores
+    /// the previous path, where every row must reappear.
+    ///
+    /// PostgreSQL rejects a volume that was initialized at the parent directory, and starts empty on a volume that
+    /// was initialized at the data directory.
     private ProcessResult mountAtTheOtherPathAndBack() throws IOException {
         String name = "shop_" + service;
         String other = mount.getLast().equals(DATA) ? DATA_PARENT : DATA;
@@ -156,7 +160,8 @@ class OrdinaryActionsIT {
                 .toList();
     }
 
-    /// Without `--prune`, the user follows the advice that the refusal or the waiting task gives.
+    /// Renames the database service in the stack. Without `--prune`, removes the previous service as the rejection
+    /// or the waiting task advises.
     private ProcessResult renameService() throws IOException {
         String previous = "shop_" + service;
         service = service.equals("db") ? "database" : "db";
@@ -206,7 +211,7 @@ class OrdinaryActionsIT {
         }
     }
 
-    /// The task that runs with the service's present spec.
+    /// Waits until a task runs with the service's current spec, and returns the task.
     private JsonObject awaitRunningTask() {
         List<JsonObject> found = new ArrayList<>();
         Eventually.untilAsserted(() -> {
@@ -227,7 +232,9 @@ class OrdinaryActionsIT {
         return found.getLast();
     }
 
-    /// Writes a row, and reads all that were written to the same data.
+    /// Inserts a row, and asserts that all rows written to the same volume and path are present.
+    ///
+    /// @param actionOutput the last action's output, which must contain a warning if the mount has changed
     private void insertAndVerifyRows(int row, String actionOutput) {
         Eventually.untilAsserted(() -> {
             JsonObject task = awaitRunningTask();
@@ -253,7 +260,7 @@ class OrdinaryActionsIT {
                     .requireSuccess();
             Set<String> acknowledged = rows.computeIfAbsent(now, _ -> new TreeSet<>());
             acknowledged.add(Integer.toString(row));
-            // Not to be tried again.
+            // Not an AssertionError, so that data loss fails the test without a retry.
             if (!found.lines().toList().containsAll(acknowledged)
                     || !(now.equals(mount) || actionOutput.contains(DATA_WARNING))) {
                 throw new IllegalStateException("%s, formerly %s, has the rows %s of %s after: %s"

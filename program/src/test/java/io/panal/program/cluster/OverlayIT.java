@@ -10,12 +10,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Overlay networks on five machines, created and used by the docker client.
+/// Tests overlay networks on five machines, created and used through the Docker client.
 @OnSharedCluster
 class OverlayIT {
     private static final String LABEL = "it=overlay";
     private static final String SERVE = "mkdir -p /w && hostname >/w/index.html && exec httpd -f -p 80 -h /w";
-    /// A command that needs some time to end.
+    /// A container command that takes three seconds to exit after SIGTERM.
     private static final String LINGER = "trap 'sleep 3; exit 0' TERM; while :; do sleep 0.2; done";
 
     private final Cluster cluster;
@@ -257,7 +257,8 @@ class OverlayIT {
                 .contains("search example.org", "192.0.2.7\told.example.org");
     }
 
-    /// Uses another subnet, as administrators do when the default one is in use.
+    /// Verifies that the ingress network can be recreated with another subnet. Administrators do so when the
+    /// default subnet is in use.
     @Test
     void theIngressNetworkCanBeReplaced() {
         try {
@@ -312,7 +313,8 @@ class OverlayIT {
                 .requireSuccess());
     }
 
-    /// Does what `stack rm` and an immediate new deployment do.
+    /// Verifies that a network can be removed and recreated while the removed service's tasks are still stopping.
+    /// `stack rm` followed by an immediate deployment causes this sequence.
     @Test
     void aNetworkCanBeRemovedAndRecreatedWhileItsTasksAreStillStopping() {
         for (int round = 0; round < 20; round++) {
@@ -371,7 +373,8 @@ class OverlayIT {
         execInTask("seer", "ping", "-c", "1", "-W", "5", "outside").requireSuccess();
     }
 
-    /// Each node says which interface leads to the others, and which addresses it assigns.
+    /// Verifies that tasks communicate over a swarm-scoped macvlan network. A config-only network on each node
+    /// defines the parent interface and the node's address range.
     @Test
     void tasksJoinTheNodesLanThroughMacvlan() {
         List<String> machines = Cluster.WORKERS;

@@ -18,12 +18,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// The Debian package on a server without other software that boots with systemd.
+/// Tests installing, upgrading and removing the Debian package on a minimal server that boots with systemd.
 ///
-/// If `PANAL_FORMER_PACKAGE` is the absolute path of a released package, the server begins with that one.
+/// If `PANAL_FORMER_PACKAGE` is the absolute path of a released package, the server starts with that release.
 class PackageIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
-    /// Without containerd, which the distribution provides, and without the manual.
+    /// Limits the package's installed size, in KiB. Excludes the manual, and containerd, which the distribution
+    /// provides.
     private static final long INSTALLED_KB_MAX = 250_000_000 / 1024;
 
     private static final long MANUAL_KB_MAX = 16_000_000 / 1024;
@@ -69,7 +70,8 @@ class PackageIT {
         assertThat(run(FRESH, "--boot", server, "sh", "trial.sh")).endsWith("== clean");
     }
 
-    /// Compares the jars with the built program, which cluster tests run, and with the class path of all other tests.
+    /// Asserts that the packaged jars match both the built program, which cluster tests run, and the class path of
+    /// all other tests.
     private static void assertJarsAreTheTestedOnes(Path packaged) throws IOException {
         run("diff", "-r", Distribution.launcher().resolveSibling("lib").toString(), packaged.toString());
         List<Map<String, Long>> tested = new ArrayList<>();

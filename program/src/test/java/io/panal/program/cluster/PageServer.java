@@ -17,21 +17,22 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 
-/// `panal play` or `panal dashboard` on a free port, and the browser tests of `web/page/test` against it.
+/// A running `panal play` or `panal dashboard` server on a free port, against which the browser tests of
+/// `web/page/test` run.
 ///
-/// @param link the first that the server has printed, with its token
+/// @param link the first URL that the server printed, including the access token
 record PageServer(Process process, String link) implements AutoCloseable {
-    /// The source tree's launcher, which builds the page.
+    /// The path of the source tree's launcher, which also builds the web page.
     static final String LAUNCHER =
             Path.of("..", "panal").toAbsolutePath().normalize().toString();
 
     static final Path PAGE = Path.of("..", "web", "page");
 
-    /// One file runs two whole lessons.
+    /// The timeout for a browser test file. The longest file runs two complete lessons.
     private static final Duration TIMEOUT = Duration.ofMinutes(15);
 
     private static final Pattern LINK = Pattern.compile("http://127\\.0\\.0\\.1:\\d+/\\?token=[\\w-]{22}");
-    /// A result in the Test Anything Protocol, with the indented lines that explain it.
+    /// Matches a test result in the Test Anything Protocol (TAP), including the indented diagnostic lines.
     private static final Pattern TAP_RESULT = Pattern.compile("(?m)^( *)(not )?ok \\d+ - (.*)\n(?:\\1  .*\n)*+");
 
     static PageServer start(Path log, Map<String, String> environment, String... words) throws IOException {
@@ -50,7 +51,7 @@ record PageServer(Process process, String link) implements AutoCloseable {
         return new PageServer(process, link.group());
     }
 
-    /// Runs a script of `web/page/test`.
+    /// Runs a Node.js script of `web/page/test` against this server.
     ProcessResult run(String file) {
         return Commands.run(
                 Map.of("PANAL_PLAY", link),
@@ -58,7 +59,7 @@ record PageServer(Process process, String link) implements AutoCloseable {
                 TIMEOUT);
     }
 
-    /// Runs a file of tests, and returns the result of each under its own name.
+    /// Runs a browser test file, and returns each result as a named JUnit dynamic test.
     Stream<DynamicTest> runTests(String file) {
         ProcessResult ran = run(file);
         System.out.print(ran.output());

@@ -27,13 +27,15 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The README's database loses no row to planned work or to a disk that takes no writes. A client numbers its rows.
+/// Tests that the README's database loses no row during planned maintenance or when a disk stops accepting writes.
+/// A client continuously inserts numbered rows.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class PartialFaultsIT {
     private static final String VOLUME = "shop_db";
 
-    /// A file `/srv/gate/closed` keeps the database from starting on its machine, which Panal cannot foresee.
+    /// The compose file of the database. A file `/srv/gate/closed` prevents the database from starting on a
+    /// machine, a failure that Panal cannot foresee.
     private static final String STACK = """
             services:
               db:
@@ -72,7 +74,8 @@ class PartialFaultsIT {
         swarm.close();
     }
 
-    /// Each test begins with rows that the standby lacks.
+    /// Waits for a healthy swarm and a usable standby, and then for new rows, so that each test begins with rows
+    /// that the standby lacks.
     @BeforeEach
     void awaitStandby() {
         ThreeManagers.MACHINES.forEach(swarm::awaitHealthy);

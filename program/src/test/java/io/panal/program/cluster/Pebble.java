@@ -8,14 +8,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// Let's Encrypt's server for tests, with a name server that resolves every name to one address.
+/// Runs Pebble, the ACME test server of Let's Encrypt, with a DNS server that resolves every name to the same
+/// address.
 final class Pebble implements AutoCloseable {
     private final String host;
     private final Path directory;
     private final List<Process> processes = new ArrayList<>();
 
-    /// @param host the address on which it listens
-    /// @param resolved where it looks for the answers to challenges
+    /// Starts Pebble and the DNS server, and waits until Pebble's root certificate is available.
+    ///
+    /// @param host the address on which both servers listen
+    /// @param resolved the address to which all names resolve, where Pebble validates challenges
     Pebble(Path programs, Path directory, String host, String resolved) throws IOException {
         this.host = host;
         this.directory = Files.createDirectories(directory);
@@ -58,17 +61,17 @@ final class Pebble implements AutoCloseable {
         return "https://%s:14000/dir".formatted(host);
     }
 
-    /// The certificate with which the directory itself answers.
+    /// Returns the file with the TLS server certificate of Pebble's ACME directory.
     Path certificate() {
         return directory.resolve("own.pem");
     }
 
-    /// The root of the certificates that it issues.
+    /// Returns the file with the root CA of the certificates that Pebble issues.
     Path root() {
         return directory.resolve("root.pem");
     }
 
-    /// How many lines of its log contain a text.
+    /// Counts the lines of Pebble's log that contain the text.
     long countLogLines(String text) {
         try {
             return Files.readAllLines(directory.resolve("log")).stream()

@@ -11,7 +11,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The manual's pipeline, with the stock client and a deployer's key.
+/// Tests the manual's CI pipeline with the stock Docker client and the key of a deployer (a non-admin user).
 class PipelineIT {
     private static final String FILE = """
             services:

@@ -17,9 +17,9 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
-/// The playground, used by its commands and by a real browser.
+/// Tests the playground (`panal play`) through the command line and in a real browser.
 class PlayIT {
-    /// The browser tests find the session by this name (`web/page/test/shared.mjs`).
+    /// The name by which the browser tests find the shared session (`web/page/test/shared.mjs`).
     private static final String SHARED_SESSION_NAME = "shared by the tests";
 
     private static final String LESSONS = "lesson.test.mjs";
@@ -77,9 +77,10 @@ class PlayIT {
         assertThat(play("exec", "none", "worker1", "true").err()).contains("there is no session \"none\"");
     }
 
-    /// Each test of each file in `web/page/test`, in Chromium. Together they must press every control.
+    /// Verifies that each test in `web/page/test` passes in Chromium, and that the tests together press every
+    /// control.
     ///
-    /// `-Dpanal.pages=buttons.test.mjs,pages/map.mjs` runs only these files.
+    /// `-Dpanal.pages=buttons.test.mjs,pages/map.mjs` runs only the named files.
     @TestFactory
     List<DynamicTest> allBrowserTestsPassAndPressEveryControl() throws Exception {
         String named = System.getProperty("panal.pages", "");
@@ -102,7 +103,7 @@ class PlayIT {
         }
     }
 
-    /// Runs the lessons on their own server, so that other tests do not see their session.
+    /// Runs the lessons' browser tests on a separate server, so that other tests do not see the lessons' session.
     private static List<DynamicTest> runLessonTests() throws Exception {
         Path directory = Scratch.createDirectory("play-");
         try (PageServer server = serve(directory)) {

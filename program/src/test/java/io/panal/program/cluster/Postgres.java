@@ -10,7 +10,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A connection to PostgreSQL as the user `postgres`, without a password (protocol 3.0, simple queries).
+/// A minimal PostgreSQL client for tests that connects as the user `postgres` without a password (protocol 3.0,
+/// simple queries).
 final class Postgres implements AutoCloseable {
     private static final int VERSION = 3 << 16;
     private static final int TIMEOUT_MILLIS = 5_000;
@@ -35,9 +36,9 @@ final class Postgres implements AutoCloseable {
         }
     }
 
-    /// Returns after the commit.
+    /// Executes an SQL statement, and returns after the commit.
     ///
-    /// @return the first column of each row
+    /// @return the first column of each result row
     List<String> query(String sql) throws IOException {
         byte[] text = (sql + "\0").getBytes(StandardCharsets.UTF_8);
         socket.getOutputStream()

@@ -18,25 +18,27 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Cuts a machine's power right after each writing route of the API, by the table in `power-cuts.txt`.
+/// Tests durability by cutting a machine's power right after each mutating API route. The cases are in
+/// `power-cuts.txt`.
 ///
-/// `-Dpanal.rows=REGEX` selects rows by their names.
+/// `-Dpanal.rows=REGEX` selects cases by name.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class PowerCutIT {
     private static final Path RESOURCES = Path.of("src/test/resources/io/panal/program/cluster");
     private static final String MACHINE = "solo";
     private static final String PEER = "peer";
 
-    /// Flushes what a row has prepared, and keeps ext4's timer from committing the journal in the daemon's place.
+    /// A shell script that flushes a case's setup to disk, and delays ext4's periodic journal commit, which would
+    /// hide a missing fsync in the daemon.
     private static final String FLUSH_SETUP = "mount -o remount,commit=600 /var/lib/panal; sync -f /var/lib/panal";
 
     private MachineFixture place;
     private ImageRegistry registry;
     private String preamble;
 
-    /// One paragraph of the table.
+    /// A test case, parsed from a paragraph of `power-cuts.txt`.
     ///
-    /// @param lines `given`, `when` and `then`, or only `reason`
+    /// @param lines the scripts `given`, `when` and `then`, or only a `reason` for not testing the routes
     record Row(String name, List<String> routes, Map<String, String> lines) {
         static Row parse(String paragraph) {
             List<String> text = paragraph.lines().toList();
@@ -91,7 +93,8 @@ class PowerCutIT {
                 .map(row -> Named.of(row.name(), row));
     }
 
-    /// [Operation] omits the routes that only an administrator of the host may call, so the daemon lists those.
+    /// Verifies that `power-cuts.txt` has a case or an exemption for every mutating route. [Operation] omits the
+    /// routes that only a host administrator may call, so the test also queries the daemon's route list.
     @Test
     void eachWritingRouteHasARowOrAReason() throws IOException {
         String served = shell("api GET /panal/api").replaceAll("[\\[\\]\"]", "");

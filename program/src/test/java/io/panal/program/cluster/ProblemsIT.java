@@ -19,21 +19,25 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Broken states in which all was green once. Each is named with its cause, and goes with the cure that is printed.
-/// The managers are `one`, which leads, `two` and `three`; the worker `small` has 1 GB.
+/// Tests failures that health reporting used to miss. Each failure must be reported with the cause, and must
+/// disappear with the printed remedy.
+///
+/// The managers are `one` (the leader), `two` and `three`; the worker `small` has 1 GB of memory.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ProblemsIT {
     private static final String SLEEP = "exec sleep 9999";
     private static final String IS_LOOP = "findmnt -no SOURCE -T /var/lib/panal | grep -q ^/dev/loop && ";
     private static final String DAEMON = "$(pgrep -f '^[^ ]*java .*Main daemon')";
 
-    /// Stops one thread until this program ends: ptrace(2), `PTRACE_SEIZE` and `PTRACE_INTERRUPT`.
+    /// A script that suspends the daemon's `manager` thread until the script's process exits, using ptrace(2) with
+    /// `PTRACE_SEIZE` and `PTRACE_INTERRUPT`.
     private static final String SUSPEND_MANAGER_THREAD = """
             thread=$(grep -lx manager /proc/%s/task/*/comm | cut -d/ -f5)
             setsid python3 -c "import ctypes, signal; [ctypes.CDLL(None).ptrace(r, $thread, 0, 0) for r in (0x4206, 0x4207)]; signal.pause()" >/dev/null 2>&1 &
             """.formatted(DAEMON);
 
-    /// Moves the machine's interface into a gateway that masquerades. Takes its address and the host's.
+    /// A script that moves the machine's interface into a masquerading gateway. The format arguments are the
+    /// machine's address and the host's address.
     private static final String NAT = """
             set -e; ip netns add gateway; ip link set eth0 netns gateway
             ip link add eth0 type veth peer name inner netns gateway
@@ -44,7 +48,8 @@ class ProblemsIT {
             ip route add default via 172.31.9.1
             """;
 
-    /// A DNS server that knows no name. Takes its address.
+    /// A script that starts a DNS server that responds to every query with NXDOMAIN. The format argument is the
+    /// listen address.
     private static final String NXDOMAIN_SERVER = """
             setsid perl -MIO::Socket -e '$s = IO::Socket::INET->new(LocalAddr => "%s:53", Proto => "udp");
                 while ($s->recv($q, 512)) { substr($q, 2, 2) = pack("n", 0x8183); $s->send($q) }' >/dev/null 2>&1 &
@@ -55,10 +60,12 @@ class ProblemsIT {
     private final MachineFixture place = MachineFixture.make();
     private ImageRegistry registry;
 
-    /// @param expectedProblem what the `doctor` of `two` must say; it blames no other node than that of these
-    /// words
+    /// A fault to inject, with the expected problem report and the remedy.
     ///
-    /// @param remedy checks the effects, and gets the first command of the printed cure
+    /// @param expectedProblem the text that `doctor` on `two` must print; no node other than the node in this text
+    ///     may be blamed
+    /// @param remedy the callback that checks the fault's effects and repairs the fault, given the first command
+    ///     of the printed remedy
     private record FaultCase(String expectedProblem, Runnable fault, Consumer<String> remedy) {
         @Override
         public String toString() {
@@ -209,7 +216,8 @@ class ProblemsIT {
         createOnSmallWorker("forks", "sh -c 'while :; do sleep 9999 & done'; " + SLEEP);
     }
 
-    /// From the host, because the machine may be unable to start a shell.
+    /// Sets the PID limit of the machine `small`. Runs on the host, because the machine may be unable to start a
+    /// shell.
     private void limitProcesses(String limit) {
         Commands.run(
                         "bash",
@@ -219,7 +227,8 @@ class ProblemsIT {
                 .requireSuccess();
     }
 
-    /// The limit falls so suddenly that nothing was kept back.
+    /// Verifies that a service's container is removed even when no PID is left to start runc. The PID limit drops
+    /// so suddenly that the daemon has no reserve.
     @Test
     void aServiceIsRemovedAlsoIfRuncCannotStart() {
         createOnSmallWorker("last", "for n in $(seq 300); do sleep 9999 & done; echo full; " + SLEEP);
@@ -238,7 +247,9 @@ class ProblemsIT {
         }
     }
 
-    /// @return the id of the container's process
+    /// Creates a service on `small`, and suspends the containerd shim of the service's healthy container.
+    ///
+    /// @return the PID of the container's process
     private String suspendShim(String service) {
         create(
                 service,
@@ -262,7 +273,8 @@ class ProblemsIT {
         run("three", "rm /var/lib/panal/ballast");
     }
 
-    /// The new tasks make more of the daemon's threads wait than a small host has processors.
+    /// Freezes the data disk of `three`, and creates tasks on that node. The new tasks block more daemon threads
+    /// than a small host has CPUs.
     private void freezeDisk() {
         run("three", IS_LOOP + "fsfreeze --freeze /var/lib/panal");
         create("late", "--constraint=node.hostname==three --replicas=4", SLEEP);
@@ -289,7 +301,9 @@ class ProblemsIT {
         run("small", "kill -STOP $(cat /run/names.pid)");
     }
 
-    /// All at once, because each takes half a minute.
+    /// Verifies that task problems that only the node can detect are reported and cleared: a full disk, a wrong
+    /// port, CPU throttling and a failing health check. The faults run concurrently, because each takes half a
+    /// minute.
     @Test
     void taskProblemsDetectedByANodeAreReportedAndCleared() {
         String small = "--constraint=node.hostname==small ";
@@ -356,7 +370,8 @@ class ProblemsIT {
                 () -> assertThat(doctor("two")).contains("ok     services").doesNotContain("WRONG"));
     }
 
-    /// Without the checks of the installation, which are about the host of this test.
+    /// Returns the output of `panal doctor` for a machine, without the installation checks, which would describe
+    /// the test host.
     private String doctor(String machine) {
         var settings = machine.equals("small") ? place.clientEnvironment(machine) : place.tlsEnvironment(machine);
         return MachineFixture.runCliInProcess(settings, List.of("doctor")).output();

@@ -1,11 +1,10 @@
 package io.panal.program.cluster;
 
-/// The result of a command.
+/// The exit status, stdout and stderr of a finished command.
 ///
-/// @param line the command, for messages
-/// @param status exit status
+/// @param line the command line, for failure messages
 record ProcessResult(String line, int status, String out, String err) {
-    /// Its standard output without surrounding white space.
+    /// Asserts that the command exited with status 0, and returns stdout without surrounding whitespace.
     ///
     /// @throws AssertionError if the command failed
     String requireSuccess() {
@@ -19,7 +18,7 @@ record ProcessResult(String line, int status, String out, String err) {
         return status == 0;
     }
 
-    /// Both streams.
+    /// Returns stdout followed by stderr.
     String output() {
         return out + err;
     }

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/// docs/guides/disaster-recovery.md is true, word by word; and backups of PostgreSQL are apart, proven, and restored
-/// whole.
+/// Runs docs/guides/disaster-recovery.md verbatim, and tests that PostgreSQL's backups are isolated per volume,
+/// verified, and restored completely.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class RecoveryIT {
@@ -84,7 +84,9 @@ class RecoveryIT {
                 .requireSuccess();
     }
 
-    /// Runs the blocks under one heading, with the PostgreSQL of this host's Debian.
+    /// Runs the guide's code blocks under a heading, with the PostgreSQL version of this host's Debian.
+    ///
+    /// @return the output of the last shell block
     private String runGuideSection(String heading) throws IOException {
         String section = Files.readString(Guide.page("guides/disaster-recovery.md"))
                 .split("\n## " + heading + "\n", 2)[1]
@@ -117,7 +119,7 @@ class RecoveryIT {
         return output;
     }
 
-    /// Runs plain restic with the password of one repository.
+    /// Runs a script that uses plain restic with the password of the volume's repository.
     private ProcessResult restic(String volume, String script) {
         String variables = runOnManager("volume", "repository", repositoryFile.toString(), volume);
         return Commands.run(

@@ -9,7 +9,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Runs a Redis Cluster of six members, which store each other's IP addresses in their pinned volumes.
+/// Tests that tasks keep stable IP addresses, using a Redis Cluster whose six members store each other's addresses
+/// in pinned volumes.
 class RedisClusterIT {
     private ApplicationSwarm swarm;
     private List<String> members;

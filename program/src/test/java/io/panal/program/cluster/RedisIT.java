@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/// `examples/apps/redis`, while a client adds rows where Sentinel sends it. The hosts' DNS server never answers.
+/// Tests `examples/apps/redis` under updates and failures, while a client writes rows to the primary that Sentinel
+/// names. The hosts' DNS server never responds.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class RedisIT {
@@ -21,7 +22,8 @@ class RedisIT {
 
     private ApplicationSwarm swarm;
     private CountingClient client;
-    /// Only a fault may lose a row that no replica has confirmed.
+    /// The number of replicas that must confirm each write. Zero for planned operations, because only a fault may
+    /// lose an unconfirmed row.
     private volatile int confirmations;
 
     @BeforeAll

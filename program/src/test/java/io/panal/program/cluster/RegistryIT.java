@@ -6,7 +6,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// `panal registry`: images pushed on one machine run on all.
+/// Tests `panal registry`: an image pushed to the built-in registry on a manager runs on all nodes.
 @OnSharedCluster
 class RegistryIT {
     private static final String NAME = "from-registry";

@@ -13,7 +13,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The stock client of a manager uses the container of a task that runs on a worker.
+/// Tests container commands, such as `docker exec` and `docker logs`, sent to a manager for a task that runs on a
+/// worker.
 @OnSharedCluster
 class RemoteTaskIT {
     private final Cluster cluster;

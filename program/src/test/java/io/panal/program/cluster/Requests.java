@@ -12,8 +12,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
-/// Clients that repeat a request immediately, each time on a new connection, until they are closed. Failures are
-/// recorded.
+/// Generates HTTP load until closed, with a new connection for each request, and records the failures.
 final class Requests implements AutoCloseable {
     private static final int TIMEOUT_MILLIS = 5000;
     private static final Duration REQUEST_INTERVAL = Duration.ofMillis(10);
@@ -26,7 +25,7 @@ final class Requests implements AutoCloseable {
 
     private Requests() {}
 
-    /// @param servers there is one client for each
+    /// Starts a client thread for each server address.
     static Requests start(List<InetSocketAddress> servers) {
         Requests requests = new Requests();
         for (InetSocketAddress server : servers) {
@@ -37,7 +36,7 @@ final class Requests implements AutoCloseable {
 
     private void sendRequests(InetSocketAddress server) {
         while (!isOver) {
-            // They share the processor with the whole swarm.
+            // Pauses briefly, because the clients share the CPU with the whole swarm.
             LockSupport.parkNanos(REQUEST_INTERVAL.toNanos());
             requestCount.incrementAndGet();
             try (Socket socket = new Socket()) {
@@ -63,7 +62,7 @@ final class Requests implements AutoCloseable {
         return List.copyOf(failures);
     }
 
-    /// Lets each client finish its last request.
+    /// Stops the clients, and waits for the requests in flight to finish.
     @Override
     public void close() throws InterruptedException {
         isOver = true;

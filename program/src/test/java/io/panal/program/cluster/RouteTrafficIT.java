@@ -8,9 +8,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/// Applications whose tasks run while their clients get errors, at one request a second over three nodes.
+/// Tests the detection of routes that return errors or hang although the tasks are running, at one request per
+/// second spread over three nodes.
 class RouteTrafficIT extends OnApplicationSwarm {
-    /// Hangs while `/hang` exists, and answers 500 while `/broken` or the variable BROKEN does.
+    /// The compose file of a web app that hangs while `/hang` exists, and responds with 500 while the file
+    /// `/broken` or the environment variable `BROKEN` exists.
     private static final String STACK = """
             x-web: &web
               image: busybox

@@ -7,9 +7,11 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// What a route's clients see while its service shrinks, sleeps, stops, or gets another name.
+/// Tests the responses that a route's clients get while the service scales down, sleeps (scales to zero), stops,
+/// or changes host name.
 class ScaledRoutesIT extends OnApplicationSwarm {
-    /// `/` names the host, and `/cgi-bin/stream` sends 30 lines in as many seconds. It ends at once on SIGTERM.
+    /// A compose fragment for a web server that exits immediately on SIGTERM. `/` returns the host name, and
+    /// `/cgi-bin/stream` sends 30 lines over 30 seconds.
     private static final String WEB = """
             x-web: &web
               image: busybox

@@ -7,9 +7,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
-/// Directories and networks for tests that make machines.
+/// Allocates temporary directories and subnets for tests that create machines.
 final class Scratch {
-    /// A process locks one byte of this file for each of its networks, until it ends.
+    /// The lock file for subnet allocation. A test process locks a byte for each allocated subnet until the
+    /// process exits.
     private static final Path NETWORK_LOCK_FILE = Path.of("/run/panal-test-networks");
 
     private static final int LAST_NETWORK = 209;
@@ -19,7 +20,10 @@ final class Scratch {
 
     private Scratch() {}
 
-    /// The beginning of the addresses of a /24 that neither this host nor another test has, such as `192.168.160.`.
+    /// Allocates a /24 subnet that neither this host nor another test uses.
+    ///
+    /// @return the address prefix, such as `192.168.160.`
+    /// @throws IOException if all test subnets are in use
     static synchronized String allocateNetwork() throws IOException {
         if (locks == null) {
             locks = FileChannel.open(NETWORK_LOCK_FILE, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
@@ -34,10 +38,12 @@ final class Scratch {
         throw new IOException("all networks for tests are in use: wait for other runs of ./test");
     }
 
-    /// A new directory, which `setup/clean-run` finds by the run's name. It is not in /tmp, because a machine's own
-    /// /tmp would hide a storage that should not be visible.
+    /// Creates a temporary directory that `setup/clean-run` finds by the run's name.
     ///
-    /// @param purpose a part of its name
+    /// The directory is not in /tmp, because a machine's private /tmp would mask a storage directory that is
+    /// wrongly visible.
+    ///
+    /// @param purpose a part of the directory's name
     static Path createDirectory(String purpose) throws IOException {
         String run = System.getenv().getOrDefault("PANAL_TEST_RUN", "");
         return Files.createTempDirectory(Path.of("/var/tmp"), "panal-it-" + run + purpose);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// `panal selftest` on this host. The suite `kernels` runs it on others.
+/// Tests `panal selftest` on this host. The suite `kernels` runs the self-test on other kernels.
 @Timeout(600)
 class SelfTestIT {
     @TempDir
@@ -37,7 +37,8 @@ class SelfTestIT {
         assertThat(findLeftovers(run)).isEmpty();
     }
 
-    /// Under cgroup v1, a frozen container survives SIGKILL.
+    /// Verifies that an interrupted or killed self-test is cleaned up, even with a frozen container. Under cgroup
+    /// v1, a frozen container survives SIGKILL.
     @ParameterizedTest
     @CsvSource({"INT, 130", "KILL, 137"})
     void aSignalLeavesNothingBehindEvenWithAFrozenContainer(String signal, int exitCode) throws Exception {
@@ -138,7 +139,8 @@ class SelfTestIT {
         assertThat(ran.out()).isEmpty();
     }
 
-    /// A test in the background would pass on an ignored SIGINT.
+    /// Returns the `panal selftest` command line. Resets SIGINT to the default action, because the child of a
+    /// background test would inherit an ignored SIGINT.
     private List<String> command(String... arguments) throws IOException {
         List<String> words = new ArrayList<>(
                 List.of("env", "--default-signal=INT", Distribution.launcher().toString()));
@@ -162,7 +164,7 @@ class SelfTestIT {
                 .toPath();
     }
 
-    /// Lists the files, cgroups, mounts and processes of a run.
+    /// Lists the files, cgroups, mounts and processes that belong to a self-test run.
     private static String findLeftovers(Path run) {
         String script = """
                 name=${RUN##*/}

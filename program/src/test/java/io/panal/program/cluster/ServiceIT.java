@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// Creating, changing and removing services with the docker client.
+/// Tests creating, updating and removing services with the Docker client.
 @OnSharedCluster
 class ServiceIT {
     private static final String NAME = "web";
@@ -190,7 +190,7 @@ class ServiceIT {
                 .requireSuccess();
     }
 
-    /// The service's running tasks.
+    /// Returns the IDs of the service's running containers on the machine.
     private List<String> containers(String machine) {
         return place.docker(machine, "ps", "-q", "--no-trunc", "--filter", "name=" + NAME + ".")
                 .requireSuccess()

@@ -12,7 +12,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/// Broken services of which `doctor` once said nothing. They all break at once, because most of them take minutes.
+/// Tests service failures that `panal doctor` used to miss. All services are broken concurrently, because most
+/// failures take minutes to be reported.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ServiceProblemsIT {
     private static final List<BrokenService> ROWS = List.of(
@@ -44,9 +45,11 @@ class ServiceProblemsIT {
     private final MachineFixture place = MachineFixture.make();
     private ImageRegistry registry;
 
-    /// @param script works once the file `/state/SERVICE` exists
-    /// @param cause a pattern for the problem's line
-    /// @param remedyOutput what the first command of its cure prints
+    /// A service that fails in a specific way, with the expected problem report.
+    ///
+    /// @param script the container's script, which works once the file `/state/SERVICE` exists
+    /// @param cause a regex for the problem's line
+    /// @param remedyOutput the expected output of the remedy's first command
     private record BrokenService(String service, String options, String script, String cause, String remedyOutput) {
         @Override
         public String toString() {
@@ -86,7 +89,7 @@ class ServiceProblemsIT {
                 .contains(row.remedyOutput());
         run("touch /var/state/" + row);
         if (command.contains("logs")) {
-            // The mended program is deployed.
+            // Deploys the fixed program.
             run("docker service update -d --force " + row);
         }
 
@@ -116,7 +119,9 @@ class ServiceProblemsIT {
                 assertThat(doctor()).contains("ok     nodes", "ok     volumes").doesNotContain("service db"));
     }
 
-    /// @param options begin with the name of its node
+    /// Creates a service that runs the script on a specific node.
+    ///
+    /// @param options the node's name, followed by further flags of `service create`
     private void create(String name, String options, String script) {
         run("docker service create -d --stop-signal=KILL --name=%s --constraint=node.hostname==%s %s sh -c '%s'"
                 .formatted(name, options, registry.image("busybox"), script));

@@ -7,7 +7,8 @@ import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
-/// Gives tests this process's single cluster, which is removed at the end.
+/// A JUnit extension that injects the process-wide [Cluster] into tests, and removes the cluster after the last
+/// test.
 final class SharedCluster implements ParameterResolver {
     @Override
     public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
@@ -22,7 +23,8 @@ final class SharedCluster implements ParameterResolver {
         return made.cluster();
     }
 
-    /// If the cluster cannot be created, all tests fail with this error, and nobody tries again.
+    /// The cached outcome of creating the shared cluster. If the creation failed, all tests fail with the same
+    /// error, without a retry.
     private record CreationResult(Optional<Cluster> made, Optional<Throwable> failed) implements AutoCloseable {
         static CreationResult attempt() {
             try {

@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/// `examples/apps/shop` with `examples/apps/patroni`, while a client outside places orders at the swarm's address.
+/// Tests `examples/apps/shop` with `examples/apps/patroni` under updates and failures, while an external client
+/// places orders at the swarm's moving address.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ShopIT {
@@ -48,7 +49,7 @@ class ShopIT {
                         .formatted(address, options, path));
     }
 
-    /// Those of the manager whose names contain this text.
+    /// Returns the IDs of the manager's running containers whose names contain the string.
     private String containers(String name) {
         return swarm.place().docker("one", "ps", "-q", "-f", "name=" + name).requireSuccess();
     }
@@ -57,7 +58,9 @@ class ShopIT {
         return swarm.place().runInside(node, "docker exec $(docker ps -q -f name=postgres_db) " + command);
     }
 
-    /// @param role as in the paths of Patroni's health checks
+    /// Returns the nodes whose PostgreSQL member has the role.
+    ///
+    /// @param role the role as in the paths of Patroni's health checks, such as `primary` or `sync`
     private List<String> nodesWithRole(String role) {
         return ApplicationSwarm.MACHINES.stream()
                 .filter(node -> inMember(node, "curl -f 127.0.0.1:8008/" + role).isSuccess())
@@ -121,7 +124,8 @@ class ShopIT {
                 .hasSizeLessThan(2);
     }
 
-    /// After its drain, the manager does not have the primary.
+    /// Verifies that a power failure of the primary's node loses no row, and that an etcd update waits until the
+    /// node is back. The primary is not on the manager, because the previous test drained the manager.
     @Test
     @Order(3)
     void aPowerCutOfThePrimaryLosesNoRowAndAnUpdateOfEtcdWaitsForItsNode() {
@@ -148,7 +152,8 @@ class ShopIT {
         swarm.awaitNoProblem();
     }
 
-    /// A request that the proxy sends to the dead node waits two seconds for its connection.
+    /// Verifies that the proxy avoids a dead node even while no manager runs. A request to the dead node would
+    /// wait two seconds for the connection, and exceed the test's timeout.
     @Test
     @Order(4)
     void theRouteAvoidsADeadNodeWithoutAnyManager() {

@@ -9,14 +9,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Stacks from compose files, by `panal stack` and by the docker client in turn.
+/// Tests deploying stacks from compose files, alternating between `panal stack` and the Docker client.
 @OnSharedCluster
 class StackIT {
     private static final String MANAGER = "manager-1";
     private static final String STACK = "shop";
     private static final String PAGE = "shop_page";
 
-    /// What both clients read.
+    /// The template of a compose file that both clients accept.
     private static final String FILE = """
             version: "3.8"
             services:

@@ -14,7 +14,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/// A site and its database on two nodes, deployed by the stock client, with a bad registry and with their backups.
+/// Tests registry failures and backup restores for a site and a database on two nodes, deployed with the stock
+/// Docker client.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class StackRecoveryIT {
     private static final String STACK = """
@@ -71,7 +72,7 @@ class StackRecoveryIT {
         return place.docker("one", "exec", service + ".1", "sh", "-c", script).requireSuccess();
     }
 
-    /// Runs the last command that a text names.
+    /// Runs the last `docker service update` command that the text suggests.
     private void applyRemedy(String text) {
         List<String> commands = Pattern.compile("`docker (service update[^`]+)`")
                 .matcher(text)

@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/// PostgreSQL under pgbench starts on its standby, after its nodes have died in the middle of rounds.
+/// Tests that PostgreSQL under pgbench load fails over to the standby (the volume's replica on another node),
+/// after nodes have died in the middle of replication rounds.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class StandbyIT {
@@ -112,14 +113,14 @@ class StandbyIT {
         Eventually.awaitMatch("new rows", () -> query("select count(*) from pgbench_history"), now -> !now.equals(before));
     }
 
-    /// Writes to both volumes, and waits until the standby has that.
+    /// Writes a marker to both volumes, and waits until the standby contains the marker.
     private void replicateMarker(String name) {
         query("insert into marks values ('%s')".formatted(name));
         inDatabase("echo %s > /notes/mark".formatted(name));
         place.awaitStandby(manager(), VOLUME);
     }
 
-    /// Signals a machine's daemon when a round has made this file.
+    /// Sends a signal to a machine's daemon as soon as a replication round has created the file.
     private void signalWhenFileExists(String machine, String file, String signal) {
         String script = """
                 daemon=$(grep -lx java /proc/[0-9]*/comm | cut -d/ -f3)

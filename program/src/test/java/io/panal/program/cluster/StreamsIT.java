@@ -27,15 +27,16 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Every stream of the stock client carries 50 MB whole, or the client ends with a status other than 0.
+/// Tests that every stream of the stock Docker client either transfers 50 MB intact, or makes the client exit with
+/// a non-zero status.
 ///
-/// `docs/internals/streams.md` describes the table; `streams.sh` has the functions and variables that its scripts use.
-/// The
-/// tests that kill daemons come last, because they leave containers behind.
+/// `docs/internals/streams.md` describes the table of cases; `streams.sh` defines the functions and variables that
+/// the cases use. The tests that kill daemons leave containers behind, and therefore run last.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class StreamsIT {
-    /// Streams that a manager also relays to a task's node. Each prints the checksum of what has arrived.
+    /// The cases for streams that a manager also relays to a task's node. Each script prints the checksum of the
+    /// received data.
     private static final String TASK_STREAMS = """
             exec, input closed      : tested exec $TASK cat /data | pace | md5sum
             exec, input open        : tested exec -i $TASK cat /data <>$SILENT | pace | md5sum
@@ -51,7 +52,7 @@ class StreamsIT {
             export                  : tested export $TASK | pace | tar -xO data | md5sum
             """;
 
-    /// Streams that only a client's own daemon serves.
+    /// The cases for streams that only the daemon to which the client is connected serves.
     private static final String LOCAL_STREAMS = """
             run, input closed       : tested run $ONCE streams cat /data | pace | md5sum
             run, input open         : tested run $ONCE -i streams cat /data <>$SILENT | pace | md5sum
@@ -69,20 +70,23 @@ class StreamsIT {
         UNIX("manager-1"),
         TLS("manager-1"),
         TCP("alone"),
-        /// From the leader to the task's node.
+        /// The leader relays the stream to the task's node.
         LEADER("worker-1"),
-        /// From another manager through the leader to the task's node.
+        /// A follower relays the stream through the leader to the task's node.
         FOLLOWER("worker-1");
 
-        /// Where the containers run.
+        /// The machine on which the containers run.
         final String host;
 
         Route(String host) {
             this.host = host;
         }
 
-        /// The routes to a worker take turns with the streams of tasks, and the others with those of hosts. Each
-        /// also has the stream that needs most of a route. With `-Dpanal.streams=all`, each has all.
+        /// Returns the stream cases to test on this route.
+        ///
+        /// The task streams are distributed round-robin over the relayed routes, and the local streams over
+        /// the other routes. Every route also gets the most demanding case, a bidirectional exec. With
+        /// `-Dpanal.streams=all`, every route gets all applicable cases.
         Stream<Row> rows() {
             boolean isRelayed = host.equals("worker-1");
             if (System.getProperty("panal.streams", "").equals("all")) {
@@ -108,9 +112,10 @@ class StreamsIT {
         }
     }
 
-    /// A script that runs.
+    /// A running script that transfers a stream.
     ///
-    /// @param directory has the client's `status` when it has ended, and `stalled` while its reader stalls
+    /// @param directory the directory that contains the file `status` once the client has exited, and the file
+    ///     `stalled` while the reader stalls
     private record Transfer(String name, Path directory, CompletableFuture<ProcessResult> ran) {
         String status() {
             ProcessResult ended = ran.join();
@@ -220,7 +225,8 @@ class StreamsIT {
         idleResources.forEach((machine, before) -> Eventually.awaitEqual("what " + machine + " holds", before, () -> openResources(machine)));
     }
 
-    /// The pipes and logs that a machine's daemon has open, its clients, and the processes that still print.
+    /// Summarizes a machine's stream resources, to detect leaks: the daemon's open pipes and logs, the connected
+    /// clients, and the processes that still write output.
     private String openResources(String machine) {
         return place.runInside(machine, """
                         ls -l /proc/[0-9]*/fd 2>/dev/null | grep -oE 'std(in|out|err)|json.log' | sort | uniq -c
@@ -270,7 +276,7 @@ class StreamsIT {
             standaloneDaemon.signal("KILL");
         } else {
             place.runInside(victim, FaultIT.signalDaemonScript("KILL")).requireSuccess();
-            // The clients ask for their status when everything answers again.
+            // The clients query the exit status only after all daemons respond again.
             Eventually.untilAsserted(() -> shell(Route.FOLLOWER, "docker logs --tail 1 $TASK"));
         }
         for (Transfer transfer : transfers) {

@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/// A debugger holds the leader's thread inside a request, while each node runs a fenced task.
+/// Tests that fenced tasks on all nodes survive a stuck leader. A debugger suspends the leader's thread in the
+/// middle of a request.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class StuckTurnIT {
@@ -123,7 +124,8 @@ class StuckTurnIT {
         assertThat(runOn("one", "docker node ls --format {{.Status}}").lines()).containsOnly("Ready");
     }
 
-    /// The period is the input of the test: nothing may happen in it.
+    /// Asserts that the leases and task processes stay unchanged for the whole period. The fixed wait is the
+    /// test's input: nothing may happen during the period.
     private void assertProcessesSurvive(Duration period) throws InterruptedException {
         Deadline end = Deadline.after(period);
         while (!end.isOver()) {

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// A forced new swarm after the loss of its managers.
+/// Tests recovering a swarm after the loss of managers, with `--force-new-cluster` and from a backup.
 class SurvivorIT {
     private static final String TASK_ID = "{{.Label \"com.docker.swarm.task.id\"}}";
 
@@ -92,7 +92,8 @@ class SurvivorIT {
         restoreWithoutAnyManager();
     }
 
-    /// Begins with the managers `one` and `two` and the worker `three`.
+    /// Backs up the swarm, removes all managers, and asserts that `swarm restore` recovers the state. Expects the
+    /// managers `one` and `two` and the worker `three`.
     private void restoreWithoutAnyManager() throws IOException {
         String file = Files.writeString(
                         place.storage().resolve("repository"),

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/// Joining, and which node answers which request.
+/// Tests joining a swarm, and which requests leaders, followers and workers serve.
 @OnSharedCluster
 class SwarmIT {
     private static final String GLOBAL_SERVICE = "everywhere";
@@ -104,7 +104,8 @@ class SwarmIT {
         assertThat(status("stranger")).isEmpty();
     }
 
-    /// A service that existed before the machine joined.
+    /// Asserts that a global service created before the join starts on the new node, stops there on a drain, and
+    /// returns on reactivation.
     private void assertGlobalServiceCoversNewNode() {
         Eventually.untilAsserted(() -> assertThat(cluster.machinesOf(GLOBAL_SERVICE)).containsAll(Cluster.MACHINES));
         Eventually.untilAsserted(

@@ -6,11 +6,11 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// What programs rely on in Docker's swarm: restarts, names, logs and connections.
+/// Tests the behaviour of Docker Swarm that programs in tasks rely on: restarts, DNS names, logs and connections.
 class TaskSurroundingsIT extends OnApplicationSwarm {
     private static final String ON_ONE = "placement: {constraints: [node.hostname==one]}";
 
-    /// Runs Python in the network of a service's task on `one`.
+    /// Runs a Python program in the network namespace of the service's task on machine `one`.
     private String runPython(String service, String program) {
         return runOn(
                 "one",
@@ -58,7 +58,8 @@ class TaskSurroundingsIT extends OnApplicationSwarm {
                 .contains("NXDOMAIN");
     }
 
-    /// The task's own name server answers only when it has all queries.
+    /// Verifies that the embedded DNS server forwards 300 concurrent queries. The task's upstream server responds
+    /// only after receiving all queries.
     @Test
     void hundredsOfConcurrentDnsQueriesSucceed() throws IOException {
         deploy("services: {asks: {<<: *idle, dns: 127.0.0.53, deploy: {%s}}}".formatted(ON_ONE));
@@ -80,7 +81,8 @@ class TaskSurroundingsIT extends OnApplicationSwarm {
                 """)).isEqualTo("300"));
     }
 
-    /// rsyslog's `imdocker` reads one frame of each chunk.
+    /// Verifies that each log line is sent as a separate HTTP chunk. rsyslog's `imdocker` reads only a single
+    /// frame from each chunk.
     @Test
     void eachLineOfALogIsOneChunk() {
         runOn("one", "docker run --name lines busybox seq 101 130");
@@ -126,7 +128,7 @@ class TaskSurroundingsIT extends OnApplicationSwarm {
         String daemon = "$(pgrep -f '^[^ ]*java .*Main daemon')";
         runOn("two", "kill -STOP " + daemon);
         try {
-            // 240 kB, where the two usual pipes and the shim hold about 160.
+            // Waits for 240 kB of output; two pipes of default size and the shim buffer only about 160 kB.
             runOn(
                     "two",
                     "export n=$(($(ls /srv/steady | wc -l) + 120)); timeout 60 sh -c 'until [ -e /srv/steady/$n ]; do sleep 0.2; done'");

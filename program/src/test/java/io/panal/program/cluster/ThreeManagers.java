@@ -4,10 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 
-/// A swarm of three managers on separate machines, `one`, `two` and `three`, with a registry that has one image.
+/// A test swarm of three managers on the machines `one`, `two` and `three`, with a registry that serves a single
+/// image.
 final class ThreeManagers implements AutoCloseable {
     static final List<String> MACHINES = List.of("one", "two", "three");
-    /// The service that tests create here.
+    /// The name of the idle service that [#createService] creates.
     static final String SERVICE = "sleeps";
 
     private final MachineFixture place;
@@ -71,7 +72,7 @@ final class ThreeManagers implements AutoCloseable {
                 .isEqualTo("This node joined a swarm as a manager.");
     }
 
-    /// Creates the service and waits for its tasks.
+    /// Creates the idle test service through the specified manager, and waits until all replicas are running.
     void createService(String machine, int replicas) {
         place.docker(
                         machine,
@@ -98,7 +99,7 @@ final class ThreeManagers implements AutoCloseable {
                         .strip());
     }
 
-    /// A node's status and manager status as `manager` reports them, such as `ReadyLeader`.
+    /// Returns a node's status and manager status as reported by `manager`, concatenated, such as `ReadyLeader`.
     String status(String manager, String node) {
         return place.panal(manager, "node", "ls", "--filter", "name=" + node, "--format", "{{.Status}}{{.ManagerStatus}}")
                 .out()

@@ -17,7 +17,8 @@ import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 
-/// One connection to a route, which repeats nothing: a library would hide a failed request by sending it again.
+/// A minimal HTTPS client with a single connection to a route and no retries. An HTTP library would hide a failed
+/// request by retrying.
 final class TlsClient implements AutoCloseable {
     private final SSLSocket socket;
     private final InputStream in;
@@ -46,8 +47,10 @@ final class TlsClient implements AutoCloseable {
         }
     }
 
-    /// @param headers each with its line end
-    /// @return the answer's head, in lower case
+    /// Sends a request without a body, and reads the response headers.
+    ///
+    /// @param headers the additional header lines, each ending in CRLF
+    /// @return the response's status line and headers, in lower case
     String send(String method, String path, String headers) throws IOException {
         socket.getOutputStream()
                 .write("%s %s HTTP/1.1\r\nHost: %s\r\n%s\r\n"
@@ -64,7 +67,9 @@ final class TlsClient implements AutoCloseable {
         return head.toString();
     }
 
-    /// A POST, which the proxy must not repeat either.
+    /// Sends an empty POST request, which the proxy must not retry either, and reads the response.
+    ///
+    /// @throws IOException if the status is not 200 or the response is incomplete
     void post(String path) throws IOException {
         String head = send("POST", path, "Content-Length: 0\r\n");
         if (!head.startsWith("http/1.1 200")) {
@@ -95,7 +100,7 @@ final class TlsClient implements AutoCloseable {
         return this;
     }
 
-    /// Sends a WebSocket's text with an empty mask, and expects it back.
+    /// Sends a WebSocket text frame with a zero mask, and asserts that the server echoes the text.
     void assertEcho() throws IOException {
         socket.getOutputStream().write(new byte[] {(byte) 0x81, (byte) 0x82, 0, 0, 0, 0, 'h', 'i'});
         assertThat(read(4)).endsWith("hi");

@@ -36,6 +36,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/// Tests access control on three real managers: the rights of viewers, deployers and administrators, quotas, key
+/// revocation and the audit log.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class UsersIT {
     private static final String FILE = """
@@ -175,8 +177,9 @@ class UsersIT {
         assertThat(panal("vera", "stack export blog").err()).contains("only what you may deploy");
     }
 
-    /// The daemon lists its routes, so a new one is tried too. Each names an object of `blog`, and has a broken
-    /// body.
+    /// Verifies that every API route admits or rejects each role correctly, and leaks no hidden data. The daemon
+    /// supplies the route list, so new routes are covered automatically. Each request names an object of the stack
+    /// `blog`, and has a malformed body.
     @ParameterizedTest
     @ValueSource(strings = {"", "vera", "otto", "ana", "boss"})
     void everyApiRouteEnforcesTheRightsOfEachRole(String user) throws Exception {
@@ -233,7 +236,8 @@ class UsersIT {
         softly.assertAll();
     }
 
-    /// The status that the gate must give; 0 if the request passes.
+    /// Returns the HTTP status with which access control must reject the user's request, or 0 if the request is
+    /// permitted.
     private static int expectedRejectionStatus(String user, Access access, Operation.Subject subject) {
         Access.Right right = access.right();
         boolean isUnseen = switch (subject) {
@@ -297,7 +301,8 @@ class UsersIT {
         panal("otto", "service rm bank_old").requireSuccess();
     }
 
-    /// Starts a service of the stack with which its name begins, and returns the name of its task.
+    /// Starts a service as the user, in the stack that the name's prefix identifies, and returns the name of the
+    /// running task.
     private String startService(String user, String name, String options) {
         shell(
                         "docker -c %s service create -d --name %s -l com.docker.stack.namespace=%s --constraint node.hostname==three --stop-grace-period 1s --entrypoint sleep %s %s 9999"
@@ -669,7 +674,9 @@ class UsersIT {
                 .strip();
     }
 
-    /// In the second case it still hears from its neighbours that they have a leader.
+    /// Verifies that a partitioned node fails the readiness probe, and that a deployment warns that the node lacks
+    /// a new route password. In the second case, the node's neighbours can still report over port 80 that a leader
+    /// exists.
     @ParameterizedTest
     @ValueSource(strings = {"", "tcp sport != 80"})
     void aNodeThatMissesANewPasswordIsNamedAndFailsItsProbe(String packets) throws IOException {

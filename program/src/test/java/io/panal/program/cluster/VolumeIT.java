@@ -33,9 +33,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// A real PostgreSQL keeps every committed row while its volume moves, fails to move, and is restored.
+/// Tests that a real PostgreSQL keeps every committed row while the volume is moved, fails to move, and is
+/// restored.
 ///
-/// A client inserts rows all the time, through every node's published port.
+/// A client inserts rows continuously, through every node's published port.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class VolumeIT {
@@ -119,7 +120,8 @@ class VolumeIT {
         return rows;
     }
 
-    /// The database takes rows again, has all earlier ones, and is on one machine only.
+    /// Asserts that the database accepts new rows and has all committed rows, and that the volume exists on only a
+    /// single machine.
     private void assertAllRows() {
         int before = committed.size();
         Eventually.awaitMatch("new rows", committed::size, now -> now > before);
@@ -188,7 +190,8 @@ class VolumeIT {
                 .requireSuccess();
     }
 
-    /// `-Dpanal.faults=all` runs each fault at each step, which took 17 minutes on a busy host.
+    /// Returns the combinations of victim, fault and move phase to test. `-Dpanal.faults=all` selects every
+    /// combination, which took 17 minutes on a busy host.
     static Stream<Arguments> faults() {
         List<Arguments> all = new ArrayList<>();
         List<String> defaultCases = List.of("source kill finishing", "target power committed", "leader kill stopping");

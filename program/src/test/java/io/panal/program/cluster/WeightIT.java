@@ -6,9 +6,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// The memory of idle daemons. `docs/internals/measurements.md` has the exact figures; these limits allow for a busy
-/// host and
-/// for the effects of other tests.
+/// Tests the memory footprint of idle daemons. `docs/internals/measurements.md` has the exact figures; the limits
+/// here allow for a busy host and for the effects of other tests.
 @OnSharedCluster
 class WeightIT {
     private static final Path JCMD = Path.of(System.getProperty("java.home"), "bin", "jcmd");
@@ -54,7 +53,8 @@ class WeightIT {
         }
     }
 
-    /// Another test may have made it a manager for some time, and loaded classes stay loaded.
+    /// Restarts a worker's daemon. Another test may have promoted the worker temporarily, and loaded classes stay
+    /// loaded.
     private void restartDaemon(String worker) {
         String before = place.runInside(worker, "echo " + DAEMON).requireSuccess();
         place.runInside(worker, "kill " + before).requireSuccess();

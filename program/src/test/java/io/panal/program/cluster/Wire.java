@@ -10,11 +10,13 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
-/// Sends requests to the Engine API byte by byte, to test invalid ones.
+/// Sends raw HTTP bytes to the Engine API's Unix socket, so that tests can send malformed requests.
 record Wire(Path socket) {
     private static final int CHUNK_BYTES = 1 << 16;
 
-    /// @param status 0 if the connection ended without an answer
+    /// A raw HTTP response, including the headers.
+    ///
+    /// @param status the HTTP status; 0 if the connection was closed without a response
     record Response(int status, String text) {}
 
     static Wire to(Path socket) {
@@ -40,7 +42,7 @@ record Wire(Path socket) {
                 %s""".formatted(method, path, body.getBytes(StandardCharsets.UTF_8).length, body));
     }
 
-    /// Announces a body, and sends it as long as the other side reads.
+    /// Posts a body of `bytes` spaces, sending until the body is complete or the server closes the connection.
     Response flood(String path, long bytes) {
         try (SocketChannel channel = open()) {
             write(channel, """
@@ -56,7 +58,7 @@ record Wire(Path socket) {
                     write(channel, " ".repeat(CHUNK_BYTES));
                 }
             } catch (IOException refused) {
-                // The answer may have arrived already.
+                // The response may have arrived already.
                 return read(channel);
             }
             return read(channel);
@@ -105,7 +107,7 @@ record Wire(Path socket) {
                 piece.clear();
             }
         } catch (IOException reset) {
-            // Everything before the reset is the answer.
+            // Everything before the reset is the response.
             piece.clear();
         }
         String text = all.toString(StandardCharsets.UTF_8);

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/// `examples/apps/wordpress`, while an author uploads a file through the route again and again, and reads it back.
+/// Tests `examples/apps/wordpress` under updates and failures, while a client repeatedly uploads a file through
+/// the HTTPS route and reads the file back.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class WordPressIT {
@@ -39,13 +40,15 @@ class WordPressIT {
         client = new CountingClient(this::upload, this::uploads);
     }
 
-    /// WordPress must not ask its makers' servers.
+    /// Deploys a numbered version of the stack, configured so that WordPress does not contact the vendor's
+    /// servers.
     private void deploy(int version, String... overrides) {
         String settings = "define('WP_HTTP_BLOCK_EXTERNAL', true); define('DISABLE_WP_CRON', true); // " + version;
         swarm.deploy("wordpress", "blog", Map.of("WORDPRESS_CONFIG_EXTRA", settings, "STANDBY", "10s"), overrides);
     }
 
-    /// Each upload is a row in the database and a file in the volume.
+    /// Uploads a numbered file and reads the file back. Each upload creates a row in the database and a file in
+    /// the volume.
     private ProcessResult upload(int row) {
         String file =
                 "<member><name>name</name><value>row%d.txt</value></member><member><name>type</name><value>text/plain</value></member><member><name>bits</name><value>%1$d</value></member>"
@@ -63,7 +66,8 @@ class WordPressIT {
                 .toList();
     }
 
-    /// A command that calls a method of XML-RPC, and prints the files that the answer names.
+    /// Returns a shell command that calls an XML-RPC method, and prints the content of the files named in the
+    /// response.
     private String xmlRpcCommand(String method, String members) {
         String body =
                 "<?xml version=\"1.0\"?><methodCall><methodName>%s</methodName><params>%s<param><value><struct>%s</struct></value></param></params></methodCall>"
@@ -111,7 +115,8 @@ class WordPressIT {
         assertThat(client.failuresDuring("restarts", swarm::restartEachDaemon)).isEmpty();
     }
 
-    /// WordPress answers 500 while its only database moves.
+    /// Verifies that uploads and database rows move off a drained node without loss. Failed requests are
+    /// tolerated, because WordPress responds with 500 while the only database moves.
     @Test
     @Order(3)
     void uploadsAndRowsLeaveADrainedNode() {
@@ -169,7 +174,9 @@ class WordPressIT {
         }
     }
 
-    /// A directory is a repository of one node, so the check gets a copy of the database's.
+    /// Verifies that `panal volume verify` checks the backup of the uploads together with the database. A
+    /// directory repository is local to a node, so the test copies the database's repository to the verifying
+    /// node.
     @Test
     @Order(9)
     void theUploadsBackupIsVerifiedTogetherWithTheDatabase() {

@@ -10,14 +10,14 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// Different kinds of services on real machines: with health checks, on the host's network, with logs, as jobs, as
-/// stacks.
+/// Tests different kinds of services on real machines: with health checks, on the host network, with followed
+/// logs, as jobs and as stacks.
 @OnSharedCluster
 class WorkloadIT {
     private final Cluster cluster;
     private final MachineFixture place;
 
-    /// Different for each test, because containers of a removed service may still exist.
+    /// The service name, unique for each test, because containers of a removed service may still exist.
     private final String name;
 
     WorkloadIT(Cluster cluster) {

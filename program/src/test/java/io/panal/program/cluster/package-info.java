@@ -1,6 +1,7 @@
-/// Panal as a user meets it: real machines, real containers, the stock docker client.
+/// Contains end-to-end tests of Panal from a user's perspective, with real machines, real containers and the stock
+/// Docker client.
 ///
-/// **Invariant:** nothing here reaches behind the launcher, the Engine API and what the kernel shows.
+/// **Invariant:** the tests use only the launcher, the Engine API and the state that the kernel exposes.
 @NullMarked
 package io.panal.program.cluster;
 

@@ -40,15 +40,17 @@ import org.shredzone.acme4j.exception.AcmeRateLimitedException;
 import org.shredzone.acme4j.exception.AcmeServerException;
 import org.shredzone.acme4j.provider.GenericAcmeProvider;
 
-/// The swarm's account at one ACME directory (RFC 8555), through acme4j. Only one thread may use it.
+/// An ACME client (RFC 8555) for the swarm's account at one CA, based on acme4j. Not thread-safe.
 final class AcmeClient implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Duration STEP_TIMEOUT = Duration.ofSeconds(45);
 
-    /// For all requests of a call together, because acme4j does not limit the wait for an answer's body.
+    /// The timeout for all requests of one call together, because acme4j has no timeout for reading a response
+    /// body.
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(60);
 
-    /// RFC 9773, 4.3.2: a client asks at most each minute and at least each day, and after 6 hours by default.
+    /// The default interval between queries for renewal information (ARI). RFC 9773, 4.3.2 has a client poll at
+    /// most once a minute, at least once a day, and after 6 hours by default.
     private static final Duration DEFAULT_ARI_INTERVAL = Duration.ofHours(6);
 
     private static final Duration ARI_INTERVAL_MIN = Duration.ofMinutes(1);
@@ -63,14 +65,14 @@ final class AcmeClient implements AutoCloseable {
     private Optional<Login> login = Optional.empty();
     private volatile boolean isAborted;
 
-    /// An attempt has failed at the authority.
+    /// Signals that the ACME CA has rejected a request or failed a validation, as opposed to being unreachable.
     static final class RefusedException extends IOException {
         private static final long serialVersionUID = 1;
 
-        /// Whether the order can never succeed.
+        /// Marks a failure after which the ACME order can never succeed.
         final boolean endsOrder;
 
-        /// The time that the authority names for the next attempt.
+        /// The earliest time for a retry, if the CA has specified a time.
         final transient Optional<Instant> retryAt;
 
         RefusedException(String reason, boolean endsOrder, Optional<Instant> retryAt) {
@@ -80,7 +82,8 @@ final class AcmeClient implements AutoCloseable {
         }
     }
 
-    /// The keys of an account that the user has at the authority already (RFC 8555, 7.3.4).
+    /// The key ID and HMAC key of an account that the user already has at the CA: an external account binding (RFC
+    /// 8555, 7.3.4).
     record ExternalAccountBinding(String id, String key) {
         static Optional<ExternalAccountBinding> of(HttpsSettings settings, View view) throws IOException {
             Optional<String> secret = settings.eabSecret();
@@ -99,7 +102,7 @@ final class AcmeClient implements AutoCloseable {
         }
     }
 
-    /// Sends nothing yet.
+    /// Creates a client for the configured ACME directory, without sending a request.
     AcmeClient(HttpsSettings settings, Issuer issuer, Optional<ExternalAccountBinding> binding) throws IOException {
         this.binding = binding;
         this.settings = settings;
@@ -121,11 +124,16 @@ final class AcmeClient implements AutoCloseable {
         session.networkSettings().setTimeout(TIMEOUT);
     }
 
+    /// A sequence of acme4j requests that runs under one timeout.
     private interface AcmeOperation<T> {
+        /// Sends the requests and returns the result.
         T run() throws AcmeException, IOException, InterruptedException;
     }
 
-    /// @throws RefusedException if the authority says no; any other IOException if it is down or slow
+    /// Runs acme4j requests under [#CALL_TIMEOUT], and translates failures for the user.
+    ///
+    /// @throws RefusedException if the CA rejects a request; any other `IOException` means that the CA is down or
+    ///     slow
     private <T> T call(AcmeOperation<T> step) throws IOException, InterruptedException {
         Thread watch = Thread.ofVirtual().name("acme-watch").start(this::abortAfterTimeout);
         try {
@@ -135,7 +143,7 @@ final class AcmeClient implements AutoCloseable {
         } catch (AcmeLazyLoadingException failed) {
             throw translateFailure(Objects.requireNonNullElse(failed.getCause(), failed));
         } catch (RuntimeException failed) {
-            // A stranger's answer can make the library fail in any way.
+            // An untrusted response can make the library fail in any way.
             throw translateFailure(failed);
         } finally {
             watch.interrupt();
@@ -195,7 +203,8 @@ final class AcmeClient implements AutoCloseable {
         return refusal.getType().toString().equals("urn:ietf:params:acme:error:" + type);
     }
 
-    /// A directory returns the existing account for a key that it knows, so the account's address is not stored.
+    /// Logs in to the ACME account, which is created on first use. The CA returns the existing account for a known
+    /// key, so the account's URL is not stored.
     private Login login() throws AcmeException {
         if (login.isEmpty()) {
             var builder = new AccountBuilder().useKeyPair(account).agreeToTermsOfService();
@@ -208,10 +217,10 @@ final class AcmeClient implements AutoCloseable {
         return login.get();
     }
 
-    /// Opens an order, which issues nothing yet.
+    /// Creates an ACME order for a host, with a new key. No certificate is issued yet.
     ///
-    /// @param previous the certificate of this authority that the new one replaces, which spares its rate limits
-    /// @param txtRecord the record for DNS-01; empty for HTTP-01
+    /// @param previous the certificate from this CA that the order replaces, which spares the CA's rate limits
+    /// @param txtRecord the TXT record for DNS-01; empty for HTTP-01
     Certificate.Order createOrder(String host, Optional<Certificate.Issued> previous, Optional<Certificate.TxtRecord> txtRecord)
             throws IOException, InterruptedException {
         Order order = call(() -> {
@@ -222,7 +231,8 @@ final class AcmeClient implements AutoCloseable {
                             .replaces(leafCertificate(previous.get()))
                             .create();
                 } catch (AcmeServerException refused) {
-                    // An order that was given up may have replaced it already, or the authority has forgotten it.
+                    // An abandoned order may have replaced the certificate already, or the CA no longer has the
+                    // certificate.
                     if (refused instanceof AcmeRateLimitedException) {
                         throw refused;
                     }
@@ -241,7 +251,8 @@ final class AcmeClient implements AutoCloseable {
                         : txtRecord.map(record -> new Certificate.TxtRecord(record.name(), proof, record.zone())));
     }
 
-    /// The record's value or the token; empty if the authority remembers an earlier proof.
+    /// Returns the TXT value for DNS-01, or the token for HTTP-01; an empty string if an earlier authorization is
+    /// still valid.
     private static String challengeValue(Order order, boolean isByDns) throws IOException {
         Authorization authorization = order.getAuthorizations().getFirst();
         if (authorization.getStatus() == Status.VALID) {
@@ -272,7 +283,7 @@ final class AcmeClient implements AutoCloseable {
         return Pem.certificates(issued.pem()).getFirst();
     }
 
-    /// Brings an order from any state to its certificate.
+    /// Drives a stored ACME order from any state through validation and finalization, and returns the certificate.
     Certificate.Issued complete(String host, Certificate.Order stored) throws IOException, InterruptedException {
         KeyPair keys = CertificateChains.parseKeyPair(stored.keys());
         List<X509Certificate> chain = call(() -> {
@@ -322,10 +333,10 @@ final class AcmeClient implements AutoCloseable {
                 Optional.empty());
     }
 
-    /// Asks the authority when to renew a certificate (ARI, RFC 9773).
+    /// Queries the CA for the time to renew a certificate (ARI, RFC 9773).
     ///
-    /// @param random a number from 0 to 1; chooses the time in the authority's window
-    /// @return the present plan without further inquiries, if the authority does not tell
+    /// @param random a number from 0 to 1 that selects the time within the CA's window
+    /// @return the current renewal time without further queries, if the CA does not support ARI
     Certificate.Renewal fetchRenewalPlan(Certificate.Issued issued, Instant now, double random)
             throws IOException, InterruptedException {
         return call(() -> {

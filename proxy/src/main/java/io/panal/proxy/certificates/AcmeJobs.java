@@ -16,14 +16,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
-/// Carries out one job of a [CertificatePlan] at an ACME directory, and stores each step.
+/// Executes the ACME jobs of a [CertificatePlan], and stores each step in the cluster state.
 ///
-/// @param view the state from which the plan was made; it has an `Issuer`
+/// @param view the state from which the plan was made, which must have an `Issuer`
 record AcmeJobs(View view, CertificateIssuer.Log log) {
     private static final System.Logger LOG = System.getLogger(AcmeJobs.class.getName());
     private static final Duration ARI_RETRY_DELAY = Duration.ofHours(1);
 
-    /// An authority that wants each new certificate renewed at once must not get orders in a loop.
+    /// The minimum age of a certificate at renewal. Prevents a loop of orders if a CA suggests renewing each new
+    /// certificate immediately.
     private static final Duration RENEWAL_AGE_MIN = Duration.ofMinutes(10);
 
     private AcmeClient client() throws IOException {
@@ -31,7 +32,10 @@ record AcmeJobs(View view, CertificateIssuer.Log log) {
                 view.httpsSettings(), view.issuer().orElseThrow(), AcmeClient.ExternalAccountBinding.of(view.httpsSettings(), view));
     }
 
-    /// @throws IOException if the log has refused a step; failures of the attempt are stored
+    /// Creates or continues the ACME order for a host, and stores the certificate. A failed attempt is stored
+    /// instead of thrown.
+    ///
+    /// @throws IOException if a step could not be stored in the Raft log
     void obtain(CertificatePlan.Job job) throws IOException, InterruptedException {
         Certificate present = job.present();
         String host = present.host();
@@ -76,7 +80,8 @@ record AcmeJobs(View view, CertificateIssuer.Log log) {
         }
     }
 
-    /// After an interrupt the record stays, because the next leader goes on with it.
+    /// Publishes an order's challenge, completes the order, and removes the TXT record. After an interrupt the
+    /// record stays, because the next leader continues the order.
     private Certificate.Issued complete(Certificate ordered, AcmeClient client, DnsChallenges dns)
             throws IOException, InterruptedException {
         Certificate.Order order = ordered.order().orElseThrow();
@@ -104,7 +109,7 @@ record AcmeJobs(View view, CertificateIssuer.Log log) {
         }
     }
 
-    /// Gives up the order of a name that has no route any more.
+    /// Cancels the ACME order of a hostname that no longer has a route, and removes the TXT record.
     void abandon(CertificatePlan.Job job) throws IOException, InterruptedException {
         removeRecord(job.present());
         var _ = store(job.present().withOrder(Optional.empty()));
@@ -122,6 +127,7 @@ record AcmeJobs(View view, CertificateIssuer.Log log) {
         var _ = store(job.recordFailure(String.valueOf(failure.getMessage()), isCounted, Instant.now(), earliest));
     }
 
+    /// Queries the CA for a certificate's renewal time (ARI), and stores the result.
     void refreshRenewalTime(CertificatePlan.Job job) throws IOException, InterruptedException {
         try (AcmeClient client = client()) {
             var _ = store(job.present().withRenewal(renewal(client, job.certificateFromSource().orElseThrow())));
@@ -143,6 +149,7 @@ record AcmeJobs(View view, CertificateIssuer.Log log) {
         }
     }
 
+    /// Signals that a certificate's new state could not be committed to the Raft log.
     private static final class NotStoredException extends IOException {
         private static final long serialVersionUID = 1;
 
@@ -151,7 +158,9 @@ record AcmeJobs(View view, CertificateIssuer.Log log) {
         }
     }
 
-    /// @return the record with its new version
+    /// Commits a certificate's record to the cluster state.
+    ///
+    /// @return the stored record, with the new version
     private Certificate store(Certificate next) throws NotStoredException, InterruptedException {
         Response response = log.submit(new Command.StoreCertificates(List.of(next), List.of()));
         return log.view()

@@ -26,9 +26,10 @@ import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.style.BCStyle;
 import org.bouncycastle.asn1.x509.GeneralName;
 
-/// Converts keys and certificates to the texts that the state has.
+/// Validates certificate chains, and converts keys and certificates to and from the PEM strings in the cluster
+/// state.
 final class CertificateChains {
-    /// A command to HAProxy must fit into its buffer of 16 KB.
+    /// Limits the PEM of a chain with the key, because a command to HAProxy must fit into a buffer of 16 KB.
     private static final int PEM_CHARACTERS_MAX = 14_000;
 
     private static final int RSA_BITS_MIN = 2048;
@@ -39,7 +40,7 @@ final class CertificateChains {
         return Pem.text("PUBLIC KEY", keys.getPublic().getEncoded()) + Pem.text(keys.getPrivate());
     }
 
-    /// Reads the result of [#toPem].
+    /// Parses a key pair from the PEM that [#toPem] produces.
     static KeyPair parseKeyPair(String text) throws IOException {
         PrivateKey key = Pem.key(text);
         try {
@@ -50,9 +51,10 @@ final class CertificateChains {
         }
     }
 
-    /// Checks that a client could use a chain for a host, whatever its dates and its authority.
+    /// Verifies that a client could use a chain and key for a host, and returns both in the stored form. The dates
+    /// and the CA are not checked.
     ///
-    /// @param chain begins with the host's certificate
+    /// @param chain the certificates, beginning with the host's certificate
     /// @throws IOException with the reason for the user
     static Certificate.Issued validate(String source, String host, List<X509Certificate> chain, PrivateKey key)
             throws IOException {
@@ -87,7 +89,8 @@ final class CertificateChains {
                 source, pem, issuerOf(leaf), leaf.getNotAfter().toInstant(), Certificate.Renewal.NEVER);
     }
 
-    /// Browsers read only the alternative names, and a certificate's subject may be empty.
+    /// Returns the DNS names among a certificate's subject alternative names. Browsers read only these names, and
+    /// the subject may be empty.
     private static List<String> dnsNames(X509Certificate certificate) throws IOException {
         try {
             return Stream.ofNullable(certificate.getSubjectAlternativeNames())
@@ -109,7 +112,7 @@ final class CertificateChains {
                 .orElse("unnamed");
     }
 
-    /// Two thirds into the validity, for an authority that does not say when.
+    /// Returns a renewal at two thirds of the certificate's validity, for a CA that suggests no time.
     static Certificate.Renewal defaultRenewal(X509Certificate certificate) {
         Instant at = CertificatePlan.defaultRenewalTime(
                 certificate.getNotBefore().toInstant(),

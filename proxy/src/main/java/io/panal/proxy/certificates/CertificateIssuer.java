@@ -24,18 +24,19 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/// Follows the [CertificatePlan] while this manager leads. Safe for concurrent use.
+/// Obtains and renews the certificates of routes according to the [CertificatePlan], while this manager leads.
+/// Thread-safe.
 public final class CertificateIssuer implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(CertificateIssuer.class.getName());
 
-    /// The plan has times of day, and the clock may be set.
+    /// The longest sleep between two passes, because the plan uses wall-clock times, and the clock may be changed.
     private static final Duration RECONCILE_INTERVAL_MAX = Duration.ofMinutes(1);
 
     private static final Duration RETRY_DELAY = Duration.ofSeconds(3);
 
     private static final int CONCURRENT_ORDERS_MAX = 8;
 
-    /// So many of the largest certificates fit into an entry of the log.
+    /// Limits the certificates in one command, so that even the largest certificates fit into a Raft log entry.
     private static final int CERTIFICATES_PER_BATCH = 50;
 
     private final Log log;
@@ -43,30 +44,34 @@ public final class CertificateIssuer implements AutoCloseable {
     private final Map<String, Thread> running = new ConcurrentHashMap<>();
     private final Thread thread = LastingThreads.virtual("certificates").unstarted(this::run);
 
-    /// The settings of the running jobs; used only on the thread.
+    /// The HTTPS settings with which the running jobs were started; used only on the issuer's thread.
     private HttpsSettings settings = new HttpsSettings(Map.of());
 
-    /// What the issuer needs of its manager.
+    /// The issuer's access to the manager: leadership, cluster state and commands.
     public interface Log {
+        /// Returns whether this manager is currently the Raft leader.
         boolean isLeading();
 
+        /// Returns this manager's current copy of the cluster state.
         View view();
 
-        /// Returns when [#view] has the result.
+        /// Has the leader execute a command, and returns when [#view] contains the result.
         Response submit(Command command) throws InterruptedException;
     }
 
+    /// Starts the issuer's thread, which stays idle unless this manager leads.
     public CertificateIssuer(Log log) {
         this.log = log;
         thread.start();
     }
 
-    /// Call this when the leader may have changed; never blocks.
+    /// Triggers a new pass over the certificates, for example when the leader may have changed. Never blocks.
     public void wake() {
         changes.release();
     }
 
-    /// Call this after each change of the state; never blocks.
+    /// Triggers a new pass if a change of the cluster state affects services, certificates or the swarm's
+    /// settings. Never blocks.
     @SuppressWarnings("ReferenceEquality") // an unchanged table is the same object
     public void onStateChanged(View before, View after) {
         if (hasRoutesOrCertificates(after)
@@ -95,14 +100,18 @@ public final class CertificateIssuer implements AutoCloseable {
         }
     }
 
-    /// @return the time until the next round, if nothing changes
+    /// Computes the certificate plan, and starts the jobs that are due.
+    ///
+    /// @return the time until the next pass, if nothing changes
     private Duration reconcile() throws InterruptedException {
         boolean isLeading = log.isLeading();
 
-        // Before the view: a job that ends in between has stored what the view would lack.
+        // Read before the view: otherwise a job that ends in between would have stored a result that the view
+        // lacks.
         Set<String> busy = Set.copyOf(running.keySet());
         View view = log.view();
-        // A job would go on with the former directory, and keep its name from the new one.
+        // A running job would continue with the previous ACME directory, and block the hostname for the new
+        // directory.
         if (!isLeading || !view.httpsSettings().equals(settings)) {
             running.values().forEach(Thread::interrupt);
             settings = view.httpsSettings();
@@ -133,7 +142,8 @@ public final class CertificateIssuer implements AutoCloseable {
         }
     }
 
-    /// Does a part of what needs no other server. Storing it causes the next round.
+    /// Stores one batch of the changes that need no ACME server: certificates from secrets or the swarm's CA, and
+    /// removals. The commit triggers the next pass.
     private void storeLocalChanges(CertificatePlan plan, View view, Instant now) throws IOException, InterruptedException {
         List<Certificate> put = new ArrayList<>();
         for (CertificatePlan.Job job : plan.obtain()) {
@@ -147,6 +157,7 @@ public final class CertificateIssuer implements AutoCloseable {
         }
     }
 
+    /// Returns the record with a certificate from the user's secret or the swarm's CA, or with the failure.
     private static Certificate obtainLocally(CertificatePlan.Job job, View view, Instant now) {
         String host = job.present().host();
         try {
@@ -167,7 +178,9 @@ public final class CertificateIssuer implements AutoCloseable {
         }
     }
 
+    /// A blocking ACME job for one hostname, which runs on a virtual thread.
     private interface AcmeJobAction {
+        /// Executes the job. An `IOException` causes a retry after a delay.
         void run() throws IOException, InterruptedException;
     }
 

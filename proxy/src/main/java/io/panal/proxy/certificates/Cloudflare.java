@@ -23,7 +23,8 @@ import java.util.Optional;
 import org.xbill.DNS.Name;
 import tools.jackson.databind.JsonNode;
 
-/// Cloudflare's API, version 4: `/zones` and `/zones/ID/dns_records`.
+/// Adds and removes the TXT records of DNS-01 challenges through Cloudflare's API, version 4: `/zones` and
+/// `/zones/ID/dns_records`.
 final class Cloudflare implements DnsProvider {
     static final String TOKEN_KEY = "CF_DNS_API_TOKEN";
 
@@ -104,7 +105,7 @@ final class Cloudflare implements DnsProvider {
         return URLEncoder.encode(object.path("id").asString(""), UTF_8);
     }
 
-    /// @return the answer's `result`
+    /// Sends a request to Cloudflare's API, and returns the response's `result` field.
     private JsonNode call(String method, String path, Map<String, ?> body) throws IOException, InterruptedException {
         Deadline end = Deadline.after(TIMEOUT);
         // The whole body arrives within the time limit.

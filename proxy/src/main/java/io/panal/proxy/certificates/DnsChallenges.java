@@ -15,9 +15,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.xbill.DNS.Name;
 
-/// Publishes and removes the records of DNS-01 (RFC 8555, 8.4).
+/// Publishes and removes the TXT records of ACME DNS-01 challenges (RFC 8555, 8.4).
 ///
-/// @param providers the providers, by the zones in the settings
+/// @param providers the DNS providers, by configured zone
 record DnsChallenges(Map<String, DnsProvider> providers) {
     private static final System.Logger LOG = System.getLogger(DnsChallenges.class.getName());
     private static final Duration PROPAGATION_TIMEOUT = Duration.ofMinutes(3);
@@ -31,9 +31,10 @@ record DnsChallenges(Map<String, DnsProvider> providers) {
         return new DnsChallenges(providers);
     }
 
-    /// Where a host's record belongs. A CNAME may lead from any provider's zone into one of these.
+    /// Determines the name and zone of a host's challenge record. A CNAME may lead from a zone at any provider
+    /// into a configured zone.
     ///
-    /// @return a record without its value; empty if the host must use HTTP-01
+    /// @return a record without a value; empty if the host must use HTTP-01
     Optional<Certificate.TxtRecord> locateRecord(String host) throws IOException {
         if (providers.isEmpty()) {
             return Optional.empty();
@@ -57,7 +58,8 @@ record DnsChallenges(Map<String, DnsProvider> providers) {
                 .max(Comparator.comparingInt(String::length));
     }
 
-    /// Returns when the zone's name servers have it, because the authority may ask any.
+    /// Adds a TXT record, and waits until all name servers of the zone serve the record, because the CA may query
+    /// any server.
     void publish(Certificate.TxtRecord record) throws IOException, InterruptedException {
         DnsProvider provider = provider(record);
         var lookups = new DnsLookups(provider.server());
@@ -75,7 +77,8 @@ record DnsChallenges(Map<String, DnsProvider> providers) {
         }
     }
 
-    /// A record that stays does no harm, so a failure does not cost the certificate.
+    /// Removes a TXT record, and only logs a failure. A leftover record is harmless, and must not cost the
+    /// certificate.
     void remove(Certificate.TxtRecord record) throws InterruptedException {
         try {
             DnsProvider provider = provider(record);
@@ -88,7 +91,7 @@ record DnsChallenges(Map<String, DnsProvider> providers) {
         }
     }
 
-    /// The settings may name only a part of a zone.
+    /// Looks up the DNS zone that contains a record, because the settings may name only a subdomain of a zone.
     private static Name findZoneApex(Certificate.TxtRecord record, DnsLookups lookups) throws IOException {
         return lookups.zoneOf(Name.fromString(record.zone(), Name.root));
     }

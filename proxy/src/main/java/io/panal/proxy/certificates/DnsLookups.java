@@ -25,9 +25,9 @@ import org.xbill.DNS.SimpleResolver;
 import org.xbill.DNS.TXTRecord;
 import org.xbill.DNS.Type;
 
-/// The questions to DNS that a challenge needs.
+/// Performs the DNS queries that a DNS-01 challenge needs.
 ///
-/// @param first see [DnsProvider#server]
+/// @param first the name server to query before the host's resolvers, see [DnsProvider#server]
 record DnsLookups(Optional<InetSocketAddress> first) {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final int CNAME_CHAIN_MAX = 8;
@@ -44,7 +44,7 @@ record DnsLookups(Optional<InetSocketAddress> first) {
                 : server;
     }
 
-    /// @return empty without an answer
+    /// Sends a DNS message and returns the response; empty on a timeout or network error.
     static Optional<Message> send(Resolver resolver, Message question) {
         try {
             return Optional.of(resolver.send(question));
@@ -53,7 +53,8 @@ record DnsLookups(Optional<InetSocketAddress> first) {
         }
     }
 
-    /// @return empty also if the server does not know, or refers to another
+    /// Queries one resolver for a record type. Returns empty if the server does not respond, fails, or only refers
+    /// to another server.
     private static Optional<Message> query(Resolver resolver, Name name, int type) {
         return send(resolver, Message.newQuery(org.xbill.DNS.Record.newRecord(name, type, DClass.IN)))
                 .filter(response -> response.getRcode() == Rcode.NOERROR || response.getRcode() == Rcode.NXDOMAIN)
@@ -74,7 +75,7 @@ record DnsLookups(Optional<InetSocketAddress> first) {
                 .toList();
     }
 
-    /// Where its CNAME records lead.
+    /// Returns the name at the end of a CNAME chain, or the same name if there is no CNAME.
     Name followCnames(Name name) throws IOException {
         Name last = name;
         for (int count = 0; count < CNAME_CHAIN_MAX; count++) {
@@ -87,7 +88,8 @@ record DnsLookups(Optional<InetSocketAddress> first) {
         throw new IOException("the CNAME records of %s form a circle".formatted(name));
     }
 
-    /// An answer without a record names the zone too (RFC 2308, 3).
+    /// Returns the zone that contains a name, from the SOA record. A negative response names the zone too (RFC
+    /// 2308, 3).
     Name zoneOf(Name name) throws IOException {
         return query(name, Type.SOA).stream()
                 .flatMap(response -> Stream.concat(
@@ -98,7 +100,7 @@ record DnsLookups(Optional<InetSocketAddress> first) {
                 .orElseThrow(() -> new IOException("no name server responds for " + name.toString(true)));
     }
 
-    /// One address of each of the zone's name servers, and [#first].
+    /// Returns the configured name server [#first], and one address of each name server of a zone.
     List<InetSocketAddress> serversOf(Name zone) throws IOException {
         List<InetSocketAddress> servers = new ArrayList<>();
         if (first.isPresent()) {
@@ -117,8 +119,8 @@ record DnsLookups(Optional<InetSocketAddress> first) {
         return servers;
     }
 
-    /// Whether a server answers with authority, and without this record. The authority passes over a silent one
-    /// too.
+    /// Returns whether a name server responds authoritatively without this TXT record. False for an unresponsive
+    /// server, which the CA skips too.
     static boolean lacksRecord(InetSocketAddress server, Certificate.TxtRecord record) throws IOException {
         Optional<Message> response = query(resolver(server), Name.fromString(record.name()), Type.TXT)
                 .filter(message -> message.getHeader().getFlag(Flags.AA));

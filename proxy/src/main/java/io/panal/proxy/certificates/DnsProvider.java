@@ -6,19 +6,24 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 import org.xbill.DNS.Name;
 
-/// Changes the TXT records of a zone. A name and its wildcard share a record's name, so no method touches other
-/// values. Both are safe to repeat.
+/// Adds and removes the TXT records of DNS-01 challenges in a zone.
+///
+/// A hostname and the matching wildcard share one record name, so no method touches other values under that name.
 sealed interface DnsProvider permits Rfc2136, Cloudflare {
     int TTL_SECONDS = 60;
 
+    /// Adds a TXT value to a zone. Idempotent.
     void add(Name zone, Certificate.TxtRecord record) throws IOException, InterruptedException;
 
+    /// Removes a TXT value from a zone. Idempotent.
     void remove(Name zone, Certificate.TxtRecord record) throws IOException, InterruptedException;
 
-    /// A name server that knows the zone, and is asked before the host's resolvers.
+    /// Returns a name server for the zone that is queried before the host's resolvers; empty if not configured.
     Optional<InetSocketAddress> server();
 
-    /// Sends nothing yet.
+    /// Creates the RFC 2136 or Cloudflare provider that a secret configures, without sending a request.
+    ///
+    /// @throws IOException if the secret is incomplete or invalid
     static DnsProvider of(ProviderCredentials credentials) throws IOException {
         try {
             if (credentials.find(Rfc2136.NAMESERVER_KEY).isPresent()) {

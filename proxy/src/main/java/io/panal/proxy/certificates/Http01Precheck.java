@@ -20,12 +20,13 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 
-/// Fetches a test token through a host name, as the authority will. A failure here costs none of its few attempts.
+/// Fetches a test token through a hostname, as the ACME CA will for HTTP-01. A failure here does not count against
+/// the CA's rate limit for failed attempts.
 record Http01Precheck(String host, View view) {
     private static final int TIMEOUT_MILLIS = 3000;
     private static final int RESPONSE_BYTES_MAX = 4096;
 
-    /// With a swarm's first route, HAProxy is still starting.
+    /// The time for a node to serve the test token. For a swarm's first route, HAProxy is still starting.
     private static final Duration NODE_TIMEOUT = Duration.ofSeconds(8);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
@@ -33,14 +34,15 @@ record Http01Precheck(String host, View view) {
     private static final Duration PROPAGATION_TIMEOUT = Duration.ofSeconds(3);
     private static final int POLLED_NODES_MAX = 32;
 
+    /// The result of fetching a challenge token: the expected content, other content, or no response.
     private enum Reply {
         RIGHT,
         WRONG,
         NONE
     }
 
-    /// One address of the name must answer, and none may belong to another server. A silent one may be a dead
-    /// node, which must not keep the others from their certificate.
+    /// Verifies that at least one address of the hostname serves the test token, and that no address belongs to
+    /// another server. An unresponsive address may be a dead node, which must not block the certificate.
     ///
     /// @throws IOException with the reason for the user
     void verify() throws IOException, InterruptedException {
@@ -81,7 +83,8 @@ record Http01Precheck(String host, View view) {
                 .findFirst();
     }
 
-    /// Gives the nodes a moment to get a token with their orders. They get them together, so a few speak for all.
+    /// Waits a few seconds until the nodes serve a challenge token. All nodes receive the token with the orders at
+    /// the same time, so polling some nodes is enough.
     void awaitNodes(String token) throws InterruptedException {
         Deadline end = Deadline.after(PROPAGATION_TIMEOUT);
         List<Callable<Reply>> polls = view.nodes().all().stream()

@@ -11,9 +11,9 @@ import org.shredzone.acme4j.Session;
 import org.shredzone.acme4j.connector.DefaultConnection;
 import org.shredzone.acme4j.connector.HttpConnector;
 
-/// A connection of acme4j whose answers have a limited size, because they are read into the leader's memory.
+/// An acme4j connection that limits the size of responses, because responses are read into the leader's memory.
 final class LimitedConnection extends DefaultConnection {
-    /// A chain of certificates has a few kilobytes.
+    /// Limits a response of the ACME CA. A certificate chain has only a few kilobytes.
     private static final long RESPONSE_BYTES_MAX = 256 << 10;
 
     LimitedConnection(HttpConnector connector) {

@@ -41,13 +41,14 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.shredzone.acme4j.toolbox.AcmeUtils;
 import org.shredzone.acme4j.toolbox.JoseUtils;
 
-/// The swarm's authority for names below `.test`, `.localhost` and `.internal`.
+/// The swarm's own CA for the certificates of routes below `.test`, `.localhost` and `.internal`.
 ///
-/// Users import its root into browsers, so name constraints (RFC 5280, 4.2.1.10) limit it to these domains.
+/// Users import the root into browsers, so name constraints (RFC 5280, 4.2.1.10) limit the CA to these domains.
 final class LocalCa {
     private static final Duration ROOT_VALIDITY = Duration.ofDays(20 * 365);
 
-    /// Users import the root, so it cannot be replaced if the clock was ahead when it was made.
+    /// The fixed start of the root certificate's validity. Users import the root, so a root created while the
+    /// clock was ahead could not be replaced.
     private static final Instant ROOT_NOT_BEFORE = Instant.parse("2025-01-01T00:00:00Z");
 
     private static final int SERIAL_BITS = 127;
@@ -61,7 +62,7 @@ final class LocalCa {
         key = Pem.key(issuer.rootKey());
     }
 
-    /// Creates the root, and the key of the ACME account.
+    /// Creates a new root CA for routes, and the key of the swarm's ACME account.
     static Issuer create(Instant now) throws IOException {
         KeyPair keys = SigningRequest.newKey();
         // Browsers confuse two roots that have one name.

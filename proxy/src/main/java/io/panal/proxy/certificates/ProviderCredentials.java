@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
+/// The `KEY=VALUE` lines of a swarm secret that holds credentials for a DNS provider or an external ACME account.
 public final class ProviderCredentials {
     private final String secret;
     private final Map<String, String> values = new TreeMap<>();
@@ -33,7 +34,9 @@ public final class ProviderCredentials {
                 name, new String(Base64.getDecoder().decode(secret.spec().data()), UTF_8));
     }
 
-    /// Why the swarm may not have the secrets that its new settings name. Asks no server.
+    /// Validates the secrets that an update of the swarm's HTTPS settings refers to, without contacting a server.
+    ///
+    /// @return the rejection; empty if the secrets are usable, and for other commands
     public static Optional<Response> validateSettings(Command command, View view) {
         try {
             if (command instanceof Command.UpdateCluster update) {
@@ -53,15 +56,17 @@ public final class ProviderCredentials {
         return Optional.ofNullable(values.get(key));
     }
 
-    /// @param meaning completes "needs a line KEY=... with"
-    /// @throws IOException whose message repeats nothing of the secret
+    /// Returns the value of a key, which must match a pattern.
+    ///
+    /// @param meaning the end of the message "needs a line KEY=... with"
+    /// @throws IOException whose message reveals nothing of the secret
     String require(String key, String pattern, String meaning) throws IOException {
         return find(key)
                 .filter(value -> value.matches(pattern))
                 .orElseThrow(() -> invalidSecretError("needs a line %s=... with %s".formatted(key, meaning)));
     }
 
-    /// An unresolved `HOST[:PORT]` of a name server.
+    /// Parses a key's value as a name server's `HOST[:PORT]`, with port 53 by default. The host is not resolved.
     InetSocketAddress requireNameServer(String key) throws IOException {
         URI address = URI.create(
                 "dns://" + require(key, "([A-Za-z0-9.-]+|\\[[0-9A-Fa-f:]+])(:[0-9]{1,5})?", "HOST or HOST:PORT"));

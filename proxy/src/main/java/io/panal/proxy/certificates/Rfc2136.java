@@ -13,7 +13,7 @@ import org.xbill.DNS.TSIG;
 import org.xbill.DNS.TXTRecord;
 import org.xbill.DNS.Update;
 
-/// Dynamic updates (RFC 2136), signed with TSIG.
+/// Adds and removes the TXT records of DNS-01 challenges with dynamic DNS updates (RFC 2136), signed with TSIG.
 final class Rfc2136 implements DnsProvider {
     static final String NAMESERVER_KEY = "RFC2136_NAMESERVER";
 

@@ -16,15 +16,19 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 
-/// Certificates that users bring in a secret: the chain and its key, in PEM.
+/// Reads and validates the certificates that users supply in a secret: the chain and the key, in PEM.
 public final class UserCertificates {
     static final String CHAIN_AND_KEY_HINT =
             "it needs the chain and the key: cat fullchain.pem key.pem | docker secret create NAME -";
 
     private UserCertificates() {}
 
-    /// Why a service may not have the certificate that its label names. Core cannot read certificates, so the manager
-    /// that receives the command calls this; secrets never change.
+    /// Validates the certificate secret that the label of a created or updated service names.
+    ///
+    /// `core` cannot parse certificates, so the manager that receives the command runs this check; secrets never
+    /// change.
+    ///
+    /// @return the rejection; empty if the certificate fits all hostnames, and for other commands
     public static Optional<Response> validateService(Command command, View view) {
         Optional<ServiceSpec> spec = switch (command) {
             case Command.CreateService create -> Optional.of(create.spec());

@@ -1,6 +1,8 @@
-/// The leader gets the certificates of routes: from an ACME directory, the swarm's own authority, or a secret.
+/// Obtains the TLS certificates of routes on the leader: from an ACME CA, from the swarm's own CA, or from a
+/// secret.
 ///
-/// **Invariant:** an order is in the log with its key before the authority issues it, so a new leader continues it.
+/// **Invariant:** an ACME order is stored in the Raft log with the key before the CA issues the certificate, so a
+/// new leader can continue the order.
 @NullMarked
 package io.panal.proxy.certificates;
 

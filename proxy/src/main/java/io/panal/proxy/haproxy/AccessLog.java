@@ -14,19 +14,24 @@ import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
 
-/// The file to which HAProxy appends a line for each request, also while no daemon runs.
+/// Rotates and reads the access log, the file to which HAProxy appends a line for each request, even while no
+/// daemon runs.
 record AccessLog(Path file) {
+    /// The file size above which the log is rotated.
     private static final long BYTES_MAX = 20 << 20;
 
-    /// A thousand usual lines.
+    /// Limits how much [#tail] reads from the end of each log file: about a thousand typical lines.
     private static final int TAIL_BYTES = 256 << 10;
 
-    /// HAProxy writes its own notices there too.
+    /// Matches the timestamp that begins a request's line, to filter out the notices that HAProxy writes to the
+    /// same file.
     private static final Pattern REQUEST_LINE = Pattern.compile("^[0-9-]{10}T[0-9:]{8}Z ");
 
-    /// The last field is only for [TrafficCounter].
+    /// Matches the last field of a log line, the wait time. Only [TrafficCounter] needs the field, so users do not
+    /// see it.
     private static final Pattern WAIT_TIME_FIELD = Pattern.compile("(?<= [A-Za-z-]{2}) -?[0-9]+$");
 
+    /// Creates the log's directory with access for the owner only, and returns the path of the log file.
     Path createDirectory() throws IOException {
         Path directory = Files.createDirectories(Objects.requireNonNull(file.getParent()));
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
@@ -37,9 +42,12 @@ record AccessLog(Path file) {
         return file.resolveSibling(file.getFileName() + ".1");
     }
 
-    /// The writer keeps the file open, so it is copied and emptied. The lines of that moment are lost.
+    /// Moves the log's content to the file with the suffix `.1` if the log exceeds [#BYTES_MAX].
     ///
-    /// @return whether the file has been emptied
+    /// The writing process keeps the file open, so the file is copied and then truncated. Lines that are written
+    /// between both steps are lost.
+    ///
+    /// @return whether the file was truncated
     boolean rotate() throws IOException {
         if (Files.exists(file) && Files.size(file) > BYTES_MAX) {
             try (var channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
@@ -54,7 +62,7 @@ record AccessLog(Path file) {
         return false;
     }
 
-    /// The last lines, oldest first.
+    /// Returns at most the last `count` request lines of the rotated and the current log file, oldest first.
     List<String> tail(int count) throws IOException {
         List<String> lines = new ArrayList<>();
         for (Path part : List.of(rotatedFile(), file)) {

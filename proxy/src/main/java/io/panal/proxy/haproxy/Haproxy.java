@@ -21,11 +21,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/// Makes one host's HAProxy match [Sites]. Only one thread may use it.
+/// Reconciles this host's HAProxy process with the desired [Sites], through the runtime API where possible and
+/// otherwise by a reload. Not thread-safe.
 final class Haproxy {
     private static final System.Logger LOG = System.getLogger(Haproxy.class.getName());
 
-    /// A blank line or a semicolon would end a certificate at HAProxy's socket, and begin a command.
+    /// Matches PEM text that is safe to send to HAProxy's socket. A blank line or a semicolon would end the
+    /// certificate there, and inject a command.
     private static final Pattern PEM = Pattern.compile("(?:[A-Za-z0-9+/= -]++\n)++");
 
     private final HaproxyFiles files;
@@ -34,21 +36,24 @@ final class Haproxy {
     private final PasswordChecker passwords;
     private final RequestCounter counter;
 
-    /// What the process has, or had when it ended; empty if that is unknown.
+    /// The configuration that the HAProxy process has loaded, or had loaded before exiting; empty if unknown.
     private Optional<HaproxyLayout> layout;
 
-    /// The certificates whose files are written, by host name.
+    /// The certificates whose files have been written, by host name.
     private final Map<String, WrittenCertificate> writtenCertificates = new HashMap<>();
 
-    /// The certificates that this HAProxy cannot load. One of them must not close the other routes.
+    /// The PEM of each certificate that HAProxy cannot load, by host name. These certificates are left out, so
+    /// that the other routes keep working.
     private final Map<String, String> rejectedCertificates = new TreeMap<>();
 
-    /// Disabled servers that still have connections.
+    /// The disabled backend servers that cannot be deleted yet because connections are still open.
     private final Set<HaproxyLayout.Server> drainingServers = new LinkedHashSet<>();
 
+    /// The content and the hash of a certificate file, cached so that an unchanged file is not written again.
     private record WrittenCertificate(String pem, String digest) {}
 
-    /// Adopts the process of an earlier daemon.
+    /// Creates the reconciler, and adopts the HAProxy process and the layout that a previous daemon has left, if
+    /// any.
     Haproxy(HaproxyFiles files, AccessLog log, HaproxyProgram program, RequestCounter counter) {
         this.counter = counter;
         this.files = files;
@@ -71,15 +76,19 @@ final class Haproxy {
         return List.copyOf(rejectedCertificates.keySet());
     }
 
-    /// Without orders, as after a restart without a leader, starts HAProxy again with what it had.
+    /// Starts HAProxy with the last known layout if the process is not running. Used while the node has no orders,
+    /// as after a restart without a leader.
     void restartWithLastLayout() throws IOException, InterruptedException {
         if (layout.isPresent() && !process.isRunning()) {
             start(layout.get());
         }
     }
 
-    /// @return the servers that get no more requests from now on
-    /// @throws IOException with the reason for the user
+    /// Makes HAProxy serve the desired routes, or stops HAProxy if there are no routes. A certificate that HAProxy
+    /// rejects is logged and left out.
+    ///
+    /// @return the backend servers that get no more requests from now on
+    /// @throws IOException if the routes cannot be applied, with a message for the user
     Set<HaproxyLayout.Server> reconcile(Sites desired) throws IOException, InterruptedException {
         if (desired.routes().isEmpty()) {
             remove();
@@ -108,14 +117,18 @@ final class Haproxy {
         }
     }
 
+    /// Applies the desired routes and all of their certificates, at runtime if possible and otherwise by starting
+    /// a new HAProxy process.
+    ///
+    /// @return the backend servers that were removed
     private Set<HaproxyLayout.Server> applySites(Sites desired) throws IOException, InterruptedException {
         Optional<HaproxyLayout> previous = layout.isPresent() && process.isRunning() ? layout : Optional.empty();
         HaproxyLayout next = layout().withSites(desired, writeCertificates(desired.certificates()), Instant.now());
-        // Requests under the former rules are still on their way.
+        // Requests that began under the previous rules are still in flight.
         Map<String, List<String>> oldAndNewPasswords = new HashMap<>(layout().passwords());
         oldAndNewPasswords.putAll(next.passwords());
         passwords.serve(oldAndNewPasswords);
-        // Before the change, so that no request waits unheard.
+        // Update the counter before HAProxy, so that no report of a waiting request is missed.
         counter.updateLayout(previous.isPresent() ? next : HaproxyLayout.NONE, process.hasPredecessors());
         if (previous.equals(Optional.of(next))) {
             return Set.of();
@@ -142,7 +155,9 @@ final class Haproxy {
         return removedServers;
     }
 
-    /// @return false if HAProxy has refused a step; a reload does them all
+    /// Tries to apply the next layout through HAProxy's runtime API, without a reload.
+    ///
+    /// @return false if HAProxy rejected a command; a reload then applies all changes
     private boolean tryChangeAtRuntime(HaproxyLayout previous, HaproxyLayout next, Sites desired) throws InterruptedException {
         try {
             socket.change(previous, next, desired.certificates());
@@ -163,7 +178,11 @@ final class Haproxy {
         LOG.log(INFO, () -> "HAProxy started names=" + next.certificates().size());
     }
 
-    /// @return a digest for each host
+    /// Writes the files of new and changed certificates, and deletes the files that are no longer needed.
+    ///
+    /// @param desired the PEM text by host name
+    /// @return the digest of each certificate, by host name
+    /// @throws IllegalArgumentException if a certificate is not PEM
     private Map<String, String> writeCertificates(Map<String, String> desired) throws IOException {
         Set<String> gone = new HashSet<>(writtenCertificates.keySet());
         layout.ifPresent(known -> gone.addAll(known.certificates().keySet()));
@@ -191,7 +210,8 @@ final class Haproxy {
         return digests;
     }
 
-    /// Whether a server that gets no more requests is still answering one.
+    /// Returns whether a removed backend server is still handling a request, of the current HAProxy process or of
+    /// a process from before a reload.
     boolean isBusy(HaproxyLayout.Server server) {
         try {
             return (drainingServers.contains(server) && socket.isBusy(server))
@@ -203,17 +223,21 @@ final class Haproxy {
         }
     }
 
-    /// Only the kernel knows the requests of former processes. An idle connection counts too, until it is closed.
+    /// Returns whether this host has a TCP connection to the backend server, even an idle connection.
+    ///
+    /// HAProxy processes from before a reload cannot be queried, so their requests show only in the kernel's
+    /// socket table.
     private static boolean isConnected(HaproxyLayout.Server server) {
         try (TcpSockets sockets = TcpSockets.open(NetworkNamespace.ofProcess())) {
             return sockets.isConnectedTo(server.socketAddress());
         } catch (IOException _) {
-            // The drain then takes its whole time.
+            // Assume a connection, so the drain lasts until the timeout.
             return true;
         }
     }
 
-    /// Notices a process that hangs, and deletes the disabled servers whose connections have ended.
+    /// Does the periodic upkeep: detects a hung HAProxy, restarts the helper sockets and the log appender if
+    /// needed, limits the message file, and deletes the disabled servers whose connections have ended.
     void runMaintenance() throws IOException {
         if (layout.isPresent()) {
             passwords.serve(layout.get().passwords());
@@ -229,18 +253,18 @@ final class Haproxy {
         }
     }
 
-    /// Whether it has not answered the last question.
+    /// Returns whether HAProxy failed to respond to the last liveness check.
     boolean isUnresponsive() {
         return process.isUnresponsive();
     }
 
-    /// HAProxy goes on without this daemon.
+    /// Stops the daemon's request counter and password checker, and leaves HAProxy running.
     void detach() {
         counter.stop();
         passwords.stop();
     }
 
-    /// Ends HAProxy with all its connections, and deletes the keys.
+    /// Kills HAProxy, which closes all client connections, and deletes HAProxy's directory with the private keys.
     void remove() throws IOException, InterruptedException {
         if (Files.exists(files.directory())) {
             process.stop();

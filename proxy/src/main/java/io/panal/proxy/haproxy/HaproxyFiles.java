@@ -21,43 +21,59 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// The files from which HAProxy starts. Only root can read them; HAProxy does so before it gives root up.
+/// Locates and writes the configuration, maps and other files from which HAProxy starts. Only root can read the
+/// files; HAProxy reads them before dropping privileges.
 ///
-/// @param directory below the daemon's exec-root, which is in memory: the keys never reach this node's disk
+/// @param directory the directory below the daemon's exec-root, which is in memory, so private keys never reach
+///     this node's disk
 record HaproxyFiles(Path directory) {
-    /// gRPC needs HTTP/2 to the task, and all else gets HTTP/1.1. So each target has two backends.
+    /// The two protocols in which HAProxy talks to tasks: HTTP/2 for gRPC, and HTTP/1.1 for everything else. Each
+    /// target has a backend for each protocol.
     static final List<Protocol> PROTOCOLS =
             List.of(new Protocol("b", "", "http/1.1"), new Protocol("grpc_b", " proto h2", "h2"));
 
-    /// Without these, HAProxy 2.6 keeps no idle connection to a server that was added while it runs.
-    /// The short delay closes an idle connection before its task does, which a request could meet.
+    /// The connection pool options of each backend server.
+    ///
+    /// Without these options, HAProxy 2.6 keeps no idle connection to a server that was added at runtime. The
+    /// short purge delay closes an idle connection before the task does, which could race with a request.
     private static final String SERVER_OPTIONS = " pool-max-conn -1 pool-purge-delay 200ms";
 
-    /// A busy connection has four buffers of 48 KB and the state of TLS, and may take a quarter of the host's
-    /// memory.
+    /// The host memory that is required for each allowed connection. A busy connection has four buffers of 48 KB
+    /// and the TLS state, and all connections together may take a quarter of the host's memory.
     private static final long MEMORY_BYTES_PER_CONNECTION = 4 * 200_000;
 
-    /// Two, and one to spare: a HAProxy without free descriptors does not even answer the daemon.
+    /// The file descriptors that are budgeted for each connection: two, plus a spare. A HAProxy without free
+    /// descriptors does not even respond to the daemon.
     private static final int DESCRIPTORS_PER_CONNECTION = 3;
-    /// They all connect to one new task at the same moment.
+    /// Limits the requests that wait for a service to get a ready task, because all of these requests connect to
+    /// the new task at the same moment.
     private static final int WAITING_REQUESTS_MAX = 4000;
 
-    /// Half of what an nginx takes by default, so that one client cannot fill the application either.
+    /// The upper bound of the default concurrency limit for a single client. This is half of what nginx accepts by
+    /// default, so that a single client cannot exhaust the application either.
     private static final int DEFAULT_CLIENT_LIMIT_MAX = 500;
-    /// Twice the streams that a browser opens on one connection of HTTP/2.
+    /// The lower bound of the default concurrency limit for a single client: twice the streams that a browser
+    /// opens on an HTTP/2 connection.
     private static final int DEFAULT_CLIENT_LIMIT_MIN = 200;
 
+    /// Limits the requests that take a second hop through HAProxy's internal frontend `predecessors`, because each
+    /// hop takes two more file descriptors.
     private static final int DETOURS_MAX = 1000;
     private static final int MESSAGE_BYTES_MAX = 1 << 20;
     private static final int THREADS_MAX = 8;
     private static final int NOBODY_UID = 65_534;
 
+    /// A protocol between HAProxy and tasks, with the naming and options of the protocol's backends.
+    ///
+    /// @param prefix the part of a backend's name before the number
+    /// @param options the additional options of each server, with a leading space, or empty
     record Protocol(String prefix, String options, String alpn) {
         String backendName(int number) {
             return prefix + number;
         }
 
-        /// `NAME ADDRESS OPTIONS`, the same in the file and at the socket.
+        /// Formats a backend server as `NAME ADDRESS OPTIONS`, for both HAProxy's configuration file and the
+        /// runtime API socket.
         String formatServer(HaproxyLayout.Server server) {
             String tls = server.usesTls() ? " ssl verify none alpn " + alpn : "";
             return server.name() + " " + server.address() + options + tls + SERVER_OPTIONS;
@@ -72,19 +88,22 @@ record HaproxyFiles(Path directory) {
         return directory.resolve("haproxy.sock");
     }
 
+    /// Returns the path of the file that receives HAProxy's stderr.
     Path messages() {
         return directory.resolve("haproxy.log");
     }
 
-    /// Inside HAProxy's root directory.
+    /// Returns the path of the Unix socket on which [PasswordChecker] listens, inside HAProxy's chroot directory.
     Path passwordSocket() {
         return directory.resolve("empty/passwords.sock");
     }
 
+    /// Returns the path of the Unix socket on which HAProxy reports waiting requests to [RequestCounter].
     Path waitingSocket() {
         return directory.resolve("empty/waiting.sock");
     }
 
+    /// Returns the path of the file in which [IsolationMonitor] saves the neighbouring nodes.
     Path neighbours() {
         return directory.resolve("neighbours");
     }
@@ -93,7 +112,8 @@ record HaproxyFiles(Path directory) {
         return directory.resolve("certificates.list");
     }
 
-    /// A host name may be longer than a file's name.
+    /// Returns the path of a host's certificate file. The file is named by a hash, because a host name may be too
+    /// long for a file name.
     Path certificate(String host) {
         return directory.resolve(Hashes.hex(host).substring(0, 32) + ".pem");
     }
@@ -109,10 +129,13 @@ record HaproxyFiles(Path directory) {
                 Files.createDirectories(directory.resolve("empty")), PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
-    /// @param template a digest of the configuration, which another release of Panal may write differently
+    /// The content of the layout file, from which the next daemon learns the state of a running HAProxy.
+    ///
+    /// @param template the digest of the configuration template, which may differ between releases of Panal
     private record StoredLayout(String template, HaproxyLayout layout) {}
 
-    /// What an earlier daemon has given to HAProxy; empty if that is unknown.
+    /// Reads the layout that a previous daemon applied to HAProxy. Returns empty if the file is missing, malformed
+    /// or written for another configuration template.
     Optional<HaproxyLayout> readLayout() {
         try {
             return Optional.of(Codec.BINARY.read(Files.readAllBytes(layout()), StoredLayout.class))
@@ -127,7 +150,10 @@ record HaproxyFiles(Path directory) {
         Files.write(layout(), Codec.BINARY.write(new StoredLayout(Template.DIGEST, applied)));
     }
 
-    /// They are in memory, and HAProxy 2.6 writes a line for each client that leaves during a guard's question.
+    /// Truncates HAProxy's stderr file to [#MESSAGE_BYTES_MAX].
+    ///
+    /// The file is in memory, and HAProxy 2.6 writes a line for each client that disconnects while a guard's check
+    /// is pending.
     void limitMessages() throws IOException {
         try (var channel = FileChannel.open(messages(), StandardOpenOption.WRITE, StandardOpenOption.CREATE)) {
             channel.truncate(MESSAGE_BYTES_MAX);
@@ -138,6 +164,8 @@ record HaproxyFiles(Path directory) {
         Files.deleteIfExists(layout());
     }
 
+    /// Returns the part of `haproxy.cfg` before the backends, with limits that are derived from this host's
+    /// memory, CPUs and file descriptors.
     private static String renderTemplate(HttpsSettings settings) throws IOException {
         long connections = Math.clamp(
                 Math.min(
@@ -169,7 +197,8 @@ record HaproxyFiles(Path directory) {
                 .replace("@HAS_PROXY_PROTOCOL@", settings.expectsProxyProtocol() ? "1" : "0");
     }
 
-    /// Writes all but the certificates.
+    /// Writes HAProxy's configuration, Lua script, maps and lists for a layout. Does not write the certificate
+    /// files.
     void write(HaproxyLayout desired) throws IOException {
         var text = new StringBuilder(renderTemplate(desired.settings())
                 .replace("@HAS_ANY_HOST@", desired.hasHostlessRoutes() ? "1" : "0")
@@ -202,11 +231,13 @@ record HaproxyFiles(Path directory) {
                         .toList());
     }
 
-    /// The line that serves a certificate for exactly one name, whatever other names it has.
+    /// Returns the `crt-list` line that serves a host's certificate for exactly that host name, whatever other
+    /// names the certificate covers.
     String formatCertificateListLine(String host) {
         return certificate(host).getFileName() + " " + host;
     }
 
+    /// Holds the template of `haproxy.cfg` and the Lua script, which are loaded from the class path on first use.
     private static final class Template {
         static final String SCRIPT_NAME = "routes.lua";
         static final String TEXT = read("haproxy.cfg")

@@ -18,16 +18,17 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
-/// What one HAProxy process has.
+/// The configuration that a HAProxy process has loaded: backends, maps, certificates and settings.
 ///
-/// HAProxy 2.6 cannot add a backend while it runs, and a reload with a thousand certificates takes seconds. So it
-/// starts with spare backends, and a target keeps its backend as long as it has routes.
+/// HAProxy 2.6 cannot add a backend at runtime, and a reload with a thousand certificates takes seconds. So
+/// HAProxy starts with spare backends, and a target (a service and port) keeps the same backend as long as the
+/// target has routes.
 ///
-/// @param backends the position is the number in the backend's name
+/// @param backends the backends; the index is the number in a backend's name
 /// @param maps the entries of each of [#MAPS]
-/// @param certificates a digest for each host name
-/// @param passwords the passwords, as in [Sites]; a daemon that starts without a leader needs them
-/// @param settings a change needs a reload
+/// @param certificates the digest of each certificate, by host name
+/// @param passwords the htpasswd lines, as in [Sites], for a daemon that starts without a leader
+/// @param settings the global settings, whose change needs a reload
 record HaproxyLayout(
         List<Backend> backends,
         Map<String, Map<String, String>> maps,
@@ -36,34 +37,48 @@ record HaproxyLayout(
         HttpsSettings settings) {
     static final HaproxyLayout NONE = new HaproxyLayout(List.of(), Map.of(), Map.of(), Map.of(), HttpsSettings.NONE);
 
-    /// By the name of a backend, until when requests wait for a task, in seconds since 1970.
+    /// The HAProxy map from a backend's name to the time until which requests wait for a ready task, in seconds
+    /// since 1970.
     private static final String AWAITED_MAP = "awaited.map";
-    /// In place of that time: each request waits for itself, and asks for a task. `routes.lua` knows this number.
+    /// The value in [#AWAITED_MAP] that marks a service that starts on demand: each request has a separate
+    /// timeout, and asks for a task. `routes.lua` contains the same number.
     private static final String ON_DEMAND = "99999999999";
 
+    /// The HAProxy map from the token of an ACME HTTP-01 challenge to the response.
     private static final String CHALLENGES_MAP = "challenges.map";
-    /// The backend of each target.
+    /// The HAProxy map from a target (`SERVICE_ID:PORT`) to the name of the target's backend.
     private static final String TARGETS_MAP = "targets.map";
-    /// See [RuleLines].
+    /// The HAProxy map that holds the rules of all routes, as [RuleLines] serializes them.
     private static final String RULES_MAP = "rules.map";
-    /// The backend of each key of a route, and the id of its rules.
+    /// The HAProxy map from each key of a route (host and path) to the backend's name and the ID of the route's
+    /// rules.
     private static final String ROUTES_MAP = "routes.map";
-    /// See [Sites#nodes].
+    /// The HAProxy map that holds the addresses of the swarm's nodes; see [Sites#nodes].
     private static final String NODES_MAP = "nodes.map";
 
-    /// Each may refer to those before it.
+    /// The file names of the layout's HAProxy maps, in dependency order: a map's entries may refer to earlier
+    /// maps.
     static final List<String> MAPS = List.of(NODES_MAP, AWAITED_MAP, CHALLENGES_MAP, TARGETS_MAP, RULES_MAP, ROUTES_MAP);
 
     private static final int SPARE_BACKENDS_MIN = 16;
 
-    /// From the moment in which a service loses its last task. By default a task has 10 s to stop, and the next one's
-    /// health is checked after 30 s. Clients and proxies often give up after a minute.
+    /// The time for which requests wait for a new task, from the moment in which a service loses the last ready
+    /// task.
+    ///
+    /// By default a task has 10 s to stop, and the next task's health is checked after 30 s. Clients and proxies
+    /// often give up after a minute.
     private static final Duration WAIT_FOR_TASK = Duration.ofSeconds(50);
 
-    /// @param target the target, as in [Sites]; empty for a spare one
+    /// A HAProxy backend, which balances requests over the ready tasks of a service.
+    ///
+    /// @param target the service and port, as in [Sites]; empty for a spare backend
+    /// @param servers the `IP:PORT` of each ready task
     record Backend(String target, List<String> servers) {
         static final Backend SPARE = new Backend("", List.of());
 
+        /// Returns an HAProxy server for each address of this backend.
+        ///
+        /// @param number the backend's index in the layout
         List<Server> serversAt(int number) {
             return servers.stream()
                     .map(address -> new Server(number, address, target.endsWith(Sites.TLS_SUFFIX)))
@@ -71,9 +86,13 @@ record HaproxyLayout(
         }
     }
 
-    /// A task's port in a backend.
+    /// A server of a HAProxy backend, which stands for a port of a task.
+    ///
+    /// @param backend the backend's number
+    /// @param address the task's `IP:PORT`
     record Server(int backend, String address, boolean usesTls) {
-        /// Returns the name in HAProxy, which differs from that of a retired server with the other protocol.
+        /// Returns the server's name in HAProxy. A TLS server gets a suffix, to avoid a clash with a retired
+        /// server that has the same address and the other protocol.
         String name() {
             return address.replace(':', '_') + (usesTls ? "_tls" : "");
         }
@@ -85,13 +104,15 @@ record HaproxyLayout(
         }
     }
 
-    /// The layout for other sites. It has more backends only if the spare ones do not suffice.
+    /// Returns the layout that serves the desired sites, with each remaining target in the same backend as before.
+    /// Adds backends only if the spare backends do not suffice.
     ///
     /// @param digests the digests of the certificates, by host name
     HaproxyLayout withSites(Sites desired, Map<String, String> digests, Instant now) {
         List<Backend> next = new ArrayList<>();
         Map<String, Integer> numbers = new HashMap<>();
-        // A backend that becomes spare in this step still has its former routes while the new ones are added.
+        // A backend that becomes spare in this step is not reused yet: the previous routes still point there while
+        // the new routes are added.
         Deque<Integer> spare = new ArrayDeque<>();
         for (Backend backend : backends) {
             List<String> servers = desired.servers().get(backend.target());
@@ -145,7 +166,11 @@ record HaproxyLayout(
         return maps.getOrDefault(name, Map.of());
     }
 
-    /// Nobody waits for a service that has had no ready task yet. Its port may have changed.
+    /// Returns the next entries of [#AWAITED_MAP]: for each backend that lacks a ready task, the time until which
+    /// requests wait.
+    ///
+    /// Requests do not wait for a service that has never had a ready task, unless the service starts on demand.
+    /// Deadlines carry over by service, because the port may have changed.
     private Map<String, String> buildAwaitedMap(Sites desired, Map<String, Integer> numbers, Instant now) {
         Map<String, String> byService = new HashMap<>();
         for (int number = 0; number < backends.size(); number++) {
@@ -167,25 +192,29 @@ record HaproxyLayout(
         return next;
     }
 
-    /// Returns whether clients get a certificate for any name. A change needs a reload.
+    /// Returns whether HAProxy serves a default certificate for unknown SNI names, for the routes without a host.
+    /// A change of this value requires a reload.
     boolean hasDefaultCertificate() {
         return certificates.containsKey(Route.DEFAULT_CERTIFICATE_HOST) && hasHostlessRoutes();
     }
 
-    /// Returns whether requests need a lookup without their host. A change needs a reload.
+    /// Returns whether a route matches any host, so that HAProxy must also look requests up by path alone. A
+    /// change of this value requires a reload.
     boolean hasHostlessRoutes() {
         return map(ROUTES_MAP).keySet().stream().anyMatch(key -> key.startsWith(Route.ANY_HOST + "/"));
     }
 
+    /// Returns whether any route has access control: an IP allowlist, passwords or forward authentication.
     boolean hasGuards() {
         return map(RULES_MAP).values().stream().anyMatch(RuleLines::isGuard);
     }
 
+    /// Returns whether any service has no ready task and starts on the first request.
     boolean hasSleepingServices() {
         return map(AWAITED_MAP).containsValue(ON_DEMAND);
     }
 
-    /// The targets for whose tasks requests still wait.
+    /// Returns the targets (service and port) for which HAProxy still holds requests until a task is ready.
     List<String> awaitedTargets(Instant now) {
         return IntStream.range(0, backends.size())
                 .filter(number -> Long.parseLong(map(AWAITED_MAP).getOrDefault("b" + number, "0")) > now.getEpochSecond())

@@ -21,12 +21,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Starts and stops HAProxy. It runs in a session of its own, so it outlives the daemon, as containers do.
+/// Starts, monitors and stops the HAProxy process. HAProxy runs in a separate session (`setsid`), and so outlives
+/// the daemon, as containers do.
 final class HaproxyProcess {
     static final List<Integer> PORTS = List.of(80, 443);
 
     private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
+    /// The time for which HAProxy may neither respond nor use the CPU before the process counts as hung.
     private static final Duration HANG_TIMEOUT = Duration.ofSeconds(20);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
     private static final Pattern CERTIFICATE_FILE = Pattern.compile("[0-9a-f]{32}\\.pem");
@@ -35,21 +37,26 @@ final class HaproxyProcess {
     private final AccessLog log;
     private final HaproxyProgram program;
     private Optional<ProcessHandle> current = Optional.empty();
+    /// The `cat` process that appends HAProxy's stdout to the access log.
     private Optional<ProcessHandle> appender = Optional.empty();
     private Optional<UnresponsivePeriod> unresponsivePeriod = Optional.empty();
     private boolean isHung;
 
-    /// Processes from before a reload. They serve their remaining connections, and have no socket for questions.
+    /// The HAProxy processes from before a reload, which serve their remaining connections and no longer have a
+    /// runtime API socket.
     private final List<ProcessHandle> predecessors = new ArrayList<>();
 
-    /// @param cpuTime the processor time that it had used when it last did anything
+    /// A period in which HAProxy neither responds nor uses CPU time.
+    ///
+    /// @param cpuTime the total CPU time of the process when last seen active; empty if unknown
+    /// @param end the deadline after which the process counts as hung
     private record UnresponsivePeriod(Optional<Duration> cpuTime, Deadline end) {}
 
-    /// HAProxy did not start because of one certificate.
+    /// Signals that HAProxy failed to start because a particular certificate could not be loaded.
     static final class CertificateRefusedException extends IOException {
         private static final long serialVersionUID = 1;
 
-        /// The name of the certificate's file.
+        /// The file name of the rejected certificate, without the directory.
         final String file;
 
         CertificateRefusedException(String file, String reason) {
@@ -64,7 +71,8 @@ final class HaproxyProcess {
         this.log = log;
     }
 
-    /// Finds the process that an earlier daemon has started.
+    /// Finds the processes that a previous daemon started: the current HAProxy, the log appender, and older
+    /// HAProxy processes that are still draining.
     void adopt() {
         current = new HaproxySocket(files).queryProcess().or(this::findListeningProcess);
         appender = current.flatMap(haproxy -> ProcessHandle.allProcesses()
@@ -74,6 +82,7 @@ final class HaproxyProcess {
                 findOwnProcesses().stream().filter(process -> !process.equals(newest)).forEach(predecessors::add));
     }
 
+    /// Returns whether a HAProxy process from before a reload is still running.
     boolean hasPredecessors() {
         predecessors.removeIf(process -> !isOwnHaproxy(process));
         return !predecessors.isEmpty();
@@ -87,10 +96,13 @@ final class HaproxyProcess {
         return unresponsivePeriod.isPresent();
     }
 
-    /// A silent process no longer counts as running once it has stopped using the processor. A busy one is left
-    /// alone, because its end would cut all streams; HAProxy's own watchdog ends one that loops.
+    /// Checks that HAProxy responds on the runtime API, and marks an unresponsive process as hung once the process
+    /// has stopped using CPU time. A hung process no longer counts as running.
     ///
-    /// @throws IOException if it does not answer
+    /// A busy process is left alone, because a kill would cut all streams; HAProxy's own watchdog ends a process
+    /// that loops.
+    ///
+    /// @throws IOException if HAProxy does not respond
     void checkLiveness() throws IOException {
         Optional<Duration> cpuTimeBefore = readCpuTime();
         var newPeriod = new UnresponsivePeriod(cpuTimeBefore, Deadline.after(HANG_TIMEOUT));
@@ -104,7 +116,7 @@ final class HaproxyProcess {
         boolean isHeld = current.flatMap(process -> ProcessStatus.of((int) process.pid()))
                 .filter(ProcessStatus::isHeld)
                 .isPresent();
-        // Without its socket it can never be changed again.
+        // Without the socket, HAProxy can never be reconfigured.
         isHung = !Files.exists(files.socket())
                 || (period.cpuTime().equals(readCpuTime()) && (isHeld || period.end().isOver()));
         throw new IOException(isHung ? "HAProxy hangs, and will be replaced" : "HAProxy does not respond");
@@ -114,15 +126,18 @@ final class HaproxyProcess {
         return current.flatMap(process -> process.info().totalCpuDuration());
     }
 
-    /// A process that has ended has no command line, even before its parent has noticed.
+    /// Returns whether a process is a live HAProxy with this daemon's configuration file. A zombie has no command
+    /// line, and so does not count.
     private boolean isOwnHaproxy(ProcessHandle process) {
         return CommandLines.of(process).contains("-db\0-f\0" + files.configuration() + "\0");
     }
 
-    /// Starts a process from the files. It takes the listening sockets from the present one, which serves its
-    /// connections to their ends. After a failure the present one goes on.
+    /// Starts or reloads HAProxy from the configuration files, and waits until the new process responds.
     ///
-    /// @throws IOException with the reason for the user
+    /// The new process takes over the listening sockets, and the previous process finishes its open connections.
+    /// After a failure, the previous process keeps serving.
+    ///
+    /// @throws IOException if HAProxy does not start, with a message for the user
     void start() throws IOException, InterruptedException {
         var command = new ArrayList<>(Priority.normalPriorityCommand());
         command.addAll(List.of(
@@ -141,7 +156,7 @@ final class HaproxyProcess {
         } else if (isRunning()) {
             throw new IOException("HAProxy is too busy to take the newest routes; it goes on with the previous ones");
         } else {
-            // One that hangs has the ports, and cannot hand them over. An earlier daemon may have started it.
+            // A hung HAProxy, possibly of a previous daemon, holds the ports and cannot hand them over.
             killAndWait(findListeningProcess().isPresent() ? findOwnProcesses() : List.of());
             requireFreePorts();
         }
@@ -166,8 +181,10 @@ final class HaproxyProcess {
         return "/proc/%d/fd/1".formatted(haproxy.pid());
     }
 
-    /// HAProxy takes the flag for appending off its log's descriptor, and would overwrite a file; so it writes into a
-    /// pipe. As a batch process, cat does not interrupt HAProxy for each line.
+    /// Starts a `cat` process that appends HAProxy's stdout to the access log.
+    ///
+    /// HAProxy clears `O_APPEND` on the log's descriptor and would overwrite a file, so HAProxy writes into a
+    /// pipe. With the batch scheduling policy, `cat` does not preempt HAProxy for each line.
     private void startAppender(ProcessHandle haproxy) throws IOException {
         appender = Optional.of(new ProcessBuilder("setsid", "chrt", "--batch", "0", "cat", stdoutPath(haproxy))
                 .redirectInput(Path.of("/dev/null").toFile())
@@ -177,7 +194,8 @@ final class HaproxyProcess {
                 .toHandle());
     }
 
-    /// The log's writer ends when the disk is full, and does not notice that its file was deleted or moved.
+    /// Restarts the access log's appender if the process has exited or the log file is missing. The appender exits
+    /// when the disk is full, and does not notice a deleted or moved file.
     void ensureAppender() throws IOException {
         if (Files.notExists(log.file())) {
             appender.ifPresent(ProcessHandle::destroy);
@@ -192,6 +210,7 @@ final class HaproxyProcess {
         return ProcessHandle.allProcesses().filter(this::isOwnHaproxy).toList();
     }
 
+    /// Returns the HAProxy of this node that listens on port 443, if any.
     private Optional<ProcessHandle> findListeningProcess() {
         return PortOwners.HERE
                 .find("tcp", PORTS.getLast())
@@ -221,7 +240,7 @@ final class HaproxyProcess {
 
     private void awaitResponse(Process started) throws IOException, InterruptedException {
         Deadline end = Deadline.after(START_TIMEOUT);
-        // A question that reaches the former process as it stops gets no answer.
+        // A command that reaches the previous process during its shutdown gets no response.
         while (new HaproxySocket(files, Duration.ofSeconds(1))
                 .queryProcess()
                 .filter(process -> process.pid() == started.pid())
@@ -244,7 +263,7 @@ final class HaproxyProcess {
         }
     }
 
-    /// Also ends former processes that still have connections.
+    /// Kills HAProxy, including the processes from before a reload that still have connections.
     void stop() throws InterruptedException {
         killAndWait(findOwnProcesses());
         current = Optional.empty();

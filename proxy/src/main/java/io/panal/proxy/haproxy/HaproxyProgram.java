@@ -6,14 +6,17 @@ import java.nio.file.Path;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/// Finds the distribution's HAProxy.
+/// Locates the `haproxy` executable that the Linux distribution has installed.
 ///
-/// @param directories paths with colons between them
+/// @param directories the colon-separated search path
 record HaproxyProgram(String directories) {
+    /// Searches the daemon's `PATH`, and then `/usr/sbin`.
     static final HaproxyProgram OF_HOST =
             new HaproxyProgram(Objects.requireNonNullElse(System.getenv("PATH"), "") + ":/usr/sbin");
 
-    /// @throws IOException if there is none, with a message for the user
+    /// Returns the first `haproxy` executable in the search path. Ignores relative directories.
+    ///
+    /// @throws IOException if HAProxy is not installed, with a message for the user
     Path find() throws IOException {
         return Stream.of(directories.split(":"))
                 .filter(directory -> directory.startsWith("/"))

@@ -27,25 +27,30 @@ import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// Changes a running HAProxy through its runtime API (management guide 2.6, section 9.3).
+/// Queries and changes a running HAProxy through the runtime API (management guide 2.6, section 9.3).
 ///
-/// HAProxy has no status codes, so each command names the answer that means success.
+/// The API has no status codes, so each command names the response text that means success.
+///
+/// @param timeout the time limit for each command
 record HaproxySocket(HaproxyFiles files, Duration timeout) {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Pattern PID_LINE = Pattern.compile("(?m)^Pid: ([0-9]{1,9})$");
 
-    /// The columns `scur` and `stot` of `show stat`.
+    /// The index of the column `scur` (current sessions) in the output of `show stat`.
     private static final int OPEN_REQUESTS_COLUMN = 4;
 
+    /// The index of the column `stot` (total sessions) in the output of `show stat`.
     private static final int TOTAL_COLUMN = 7;
 
-    /// A line of commands must fit into one buffer.
+    /// Limits the backends whose statistics are queried together, because a line of commands must fit into a
+    /// single buffer of HAProxy.
     private static final int BACKENDS_PER_QUERY_MAX = 100;
 
     HaproxySocket(HaproxyFiles files) {
         this(files, TIMEOUT);
     }
 
+    /// Sends a command on a new connection, and returns HAProxy's whole response.
     private String send(String command) throws IOException {
         Deadline end = Deadline.after(timeout);
         try (var channel = SocketChannel.open(StandardProtocolFamily.UNIX);
@@ -72,7 +77,11 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
         }
     }
 
-    /// @param successes any of them is a part of a good answer; without any, a good answer is empty
+    /// Runs a command of the runtime API, and verifies the response.
+    ///
+    /// @param successes the strings of which a successful response contains at least one; without any, a
+    ///     successful response is empty
+    /// @throws IOException if HAProxy rejects the command or does not respond
     private void run(String command, String... successes) throws IOException {
         String response = send(command);
         if (successes.length == 0 ? !response.isEmpty() : Stream.of(successes).noneMatch(response::contains)) {
@@ -81,7 +90,7 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
         }
     }
 
-    /// The process that listens on the socket; empty if none answers.
+    /// Returns the HAProxy process that listens on the socket, or empty if no process responds.
     Optional<ProcessHandle> queryProcess() {
         try {
             return PID_LINE.matcher(send("show info"))
@@ -93,9 +102,11 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
         }
     }
 
-    /// Adds before it removes, so that no request finds a route without its certificate or its tasks.
+    /// Applies the differences between two layouts to the running HAProxy: certificates, servers and map entries.
     ///
-    /// @param next has as many backends as `previous`
+    /// Additions come before removals, so that no request finds a route without a certificate or without tasks.
+    ///
+    /// @param next the desired layout, with as many backends as `previous`
     /// @param pems the certificates by host name
     void change(HaproxyLayout previous, HaproxyLayout next, Map<String, String> pems) throws IOException {
         for (var certificate : next.certificates().entrySet()) {
@@ -129,7 +140,10 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
         }
     }
 
-    /// A guarded path comes before a shorter one and goes after it, so that the shorter never gets its requests.
+    /// Adds, updates and deletes the entries of HAProxy's maps that differ between two layouts.
+    ///
+    /// A longer path is added before a shorter path and deleted after it, so that the shorter path never gets the
+    /// requests of a guarded path.
     private void changeMaps(HaproxyLayout previous, HaproxyLayout next) throws IOException {
         for (String map : HaproxyLayout.MAPS) {
             for (var entry : new TreeMap<>(next.map(map)).reversed().entrySet()) {
@@ -149,7 +163,9 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
         }
     }
 
-    /// @param leaderLeaseEnd until when HAProxy tells other nodes that this one has a leader
+    /// Stores in HAProxy's `contact.map` whether this node is partitioned from the swarm, for the readiness probe.
+    ///
+    /// @param leaderLeaseEnd the time until which HAProxy reports to other nodes that this node has a leader
     void updateContactState(boolean isCutOff, Instant leaderLeaseEnd) throws IOException {
         run("set map contact.map cut-off %s; set map contact.map led-until %s"
                 .formatted(isCutOff, leaderLeaseEnd.getEpochSecond()));
@@ -169,7 +185,7 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
 
     private void add(HaproxyLayout.Server server) throws IOException {
         for (var protocol : HaproxyFiles.PROTOCOLS) {
-            // A former task with this address may still be there, disabled.
+            // The disabled server of a previous task with this address may still exist.
             run(
                     "add server %s/%s".formatted(protocol.backendName(server.backend()), protocol.formatServer(server)),
                     "New server registered",
@@ -182,7 +198,7 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
         return protocol.backendName(server.backend()) + "/" + server.name();
     }
 
-    /// Whether a server is answering a request, or has a WebSocket.
+    /// Returns whether a backend server is handling a request or has an open WebSocket.
     boolean isBusy(HaproxyLayout.Server server) throws IOException {
         for (var protocol : HaproxyFiles.PROTOCOLS) {
             String backend = protocol.backendName(server.backend());
@@ -196,14 +212,19 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
         return false;
     }
 
-    /// @param total since this process has started
+    /// The request counters of a backend.
+    ///
+    /// @param open the number of requests in flight
+    /// @param total the number of requests since the HAProxy process started
     record RequestCounts(int open, long total) {
         RequestCounts plus(RequestCounts other) {
             return new RequestCounts(open + other.open, total + other.total);
         }
     }
 
-    /// The requests, by the number of each of these backends.
+    /// Returns the request counters of the given backends by backend number, with HTTP/1.1 and gRPC added up.
+    ///
+    /// @throws IOException if HAProxy does not respond or lacks a backend
     Map<Integer, RequestCounts> queryRequestCounts(List<Integer> backends) throws IOException {
         Map<Integer, RequestCounts> counts = new HashMap<>();
         for (List<Integer> chunk : backends.stream()
@@ -230,7 +251,10 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
         return counts;
     }
 
-    /// @return false while the disabled server still has connections, even idle ones
+    /// Tries to delete a disabled server from HAProxy.
+    ///
+    /// @return true if the server no longer exists; false while the server still has connections, even idle
+    ///     connections
     boolean delete(HaproxyLayout.Server server) throws IOException {
         boolean isGone = true;
         for (var protocol : HaproxyFiles.PROTOCOLS) {

@@ -33,16 +33,18 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
-/// This node's proxy for routes. It follows the orders, and starts HAProxy again if it ends. Safe for concurrent use.
+/// Runs this node's reverse proxy for routes: applies the leader's orders to HAProxy, and restarts HAProxy after
+/// an exit. Thread-safe.
 ///
-/// On a node that has never had a route HAProxy has no thread, and no files.
+/// On a node that has never had a route, no thread and no files are created for HAProxy.
 public final class HttpsProxy implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(HttpsProxy.class.getName());
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
     private static final Duration DRAIN_POLL_INTERVAL = Duration.ofMillis(25);
     private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
 
-    /// How long a task may finish its requests before it gets its stop signal. The leader waits 15 s for a node.
+    /// The time in which a task that was removed from the proxy may finish open requests before getting the stop
+    /// signal. The leader waits 15 s for a node.
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(10);
 
     private final HaproxyFiles files;
@@ -57,6 +59,7 @@ public final class HttpsProxy implements AutoCloseable {
     private Optional<Order> pending = Optional.empty();
     private Optional<Thread> thread = Optional.empty();
     private boolean isClosed;
+    /// The reason why this node does not serve all routes; empty if there is no problem.
     private volatile String problem = "";
     private volatile boolean isUnresponsive;
     private volatile NetworkOrders latestOrders = NetworkOrders.NONE;
@@ -64,15 +67,23 @@ public final class HttpsProxy implements AutoCloseable {
     private volatile Supplier<Session> session = () -> Session.SEEKING;
     private volatile Supplier<Surroundings> surroundings = () -> Surroundings.NONE;
 
+    /// A desired state that waits for the proxy's thread.
+    ///
+    /// @param addresses the orders for the moving addresses
+    /// @param done the callback to run once the state is applied and the removed servers are drained
     private record Order(Sites sites, List<AddressOrder> addresses, Runnable done) {}
 
-    /// An order that is applied, and whose former servers may still be answering.
+    /// An applied order whose removed backend servers may still be handling requests.
+    ///
+    /// @param servers the removed servers that are still busy
+    /// @param end the deadline after which the drain counts as complete
+    /// @param done the callback to run when the drain is complete
     private record Drain(Set<HaproxyLayout.Server> servers, Deadline end, Runnable done) {}
 
-    /// Goes on with the HAProxy that an earlier daemon has left.
+    /// Creates the proxy, and resumes supervising the HAProxy that a previous daemon has left, if any.
     ///
-    /// @param execRoot the daemon's exec-root
-    /// @param dataRoot its data root, for the access log
+    /// @param execRoot the daemon's exec-root, for HAProxy's files
+    /// @param dataRoot the daemon's data root, for the access log
     public HttpsProxy(Path execRoot, Path dataRoot, Dataplane dataplane) throws IOException {
         this.addresses = new MovingAddresses(execRoot);
         this.files = new HaproxyFiles(execRoot.resolve("https").toAbsolutePath());
@@ -90,10 +101,11 @@ public final class HttpsProxy implements AutoCloseable {
         return LastingThreads.platform("https-proxy").start(this::run);
     }
 
-    /// Does not wait. If several orders arrive while another is being applied, only the last is.
+    /// Queues the leader's orders for the proxy, without blocking. If several orders arrive while earlier orders
+    /// are being applied, only the latest are applied next.
     ///
-    /// @param done called when the tasks that these orders, or later ones, take out have finished their requests;
-    ///     also if HAProxy cannot run, because it sends no requests then
+    /// @param done the callback to run when the tasks that these or later orders remove have finished their
+    ///     requests; also runs if HAProxy cannot run, because no requests are sent then
     public void submitOrders(NetworkOrders orders, Runnable done) {
         Sites sites = Sites.of(orders);
         latestOrders = orders;
@@ -112,13 +124,15 @@ public final class HttpsProxy implements AutoCloseable {
         }
     }
 
-    /// Lets the readiness probe follow this node's contact with the swarm. The suppliers must not block.
+    /// Sets the sources from which the readiness probe learns whether this node has contact with the swarm. The
+    /// suppliers must not block.
     public void watchSwarmContact(Supplier<Session> leaderSession, Supplier<Surroundings> currentSurroundings) {
         surroundings = currentSurroundings;
         session = leaderSession;
     }
 
-    /// Ends HAProxy, because this node has left its swarm. Waits for that.
+    /// Stops HAProxy and releases the moving addresses, after this node has left the swarm. Waits up to 20 s for
+    /// HAProxy to stop.
     public void clear() throws InterruptedIOException {
         var done = new CountDownLatch(1);
         try {
@@ -131,7 +145,8 @@ public final class HttpsProxy implements AutoCloseable {
         }
     }
 
-    /// Why this node does not serve all routes, for an operator; empty if it does.
+    /// Returns a message for the operator on why this node does not serve all routes, or empty if all routes are
+    /// served.
     public Optional<String> problem() {
         String busy = "HAProxy is too busy to respond to the daemon: `panal route logs` shows its clients";
         return Optional.of(problem)
@@ -139,32 +154,38 @@ public final class HttpsProxy implements AutoCloseable {
                 .or(() -> isUnresponsive ? Optional.of(busy) : Optional.empty());
     }
 
-    /// By the name of a route, a sentence about a ready task of this node that does not listen on the route's port.
+    /// Finds the routes that have a ready task on this node that does not listen on the route's port.
+    ///
+    /// @return a message about such a task, by route name
     public Map<String, String> closedPorts() {
         return ports.findClosedRoutePorts(latestOrders);
     }
 
-    /// The services with a ready task on this node that listens on none of its published ports.
+    /// Returns a warning for each service that has a ready task on this node that listens on none of the published
+    /// ports.
     public List<io.panal.core.model.Condition> closedPublishedPorts() {
         return ports.findClosedPublishedPorts(latestOrders);
     }
 
-    /// Whether requests wait for a task of a service, because its last one is being replaced.
+    /// Returns whether HAProxy holds requests for a service's port until a task is ready, as while the last task
+    /// is being replaced.
     public boolean isHoldingRequests(Id<Service> service, int port) {
         String target = Sites.target(service, port);
         return applied.awaitedTargets(Instant.now()).stream().anyMatch(List.of(target, target + Sites.TLS_SUFFIX)::contains);
     }
 
-    /// They get each order after the proxy, so that a node takes no address before it can serve there.
+    /// Returns the controller of this node's moving (VRRP) addresses. The controller gets each order after
+    /// HAProxy, so that the node claims no address before being able to serve there.
     public MovingAddresses addresses() {
         return addresses;
     }
 
+    /// Returns the counter of the requests that pass through this node's HAProxy.
     public RequestCounter counter() {
         return counter;
     }
 
-    /// The last lines of the access log, oldest first.
+    /// Returns at most the last `count` lines of the access log, oldest first.
     public List<String> tailAccessLog(int count) throws IOException {
         return log.tail(count);
     }
@@ -196,6 +217,8 @@ public final class HttpsProxy implements AutoCloseable {
         }
     }
 
+    /// The loop of the proxy's thread, which applies orders, retries after failures, completes drains and does
+    /// periodic maintenance.
     private final class ReconcileLoop {
         private final Haproxy haproxy = new Haproxy(files, log, HaproxyProgram.OF_HOST, counter);
         private final IsolationMonitor contact = new IsolationMonitor(files);
@@ -211,7 +234,8 @@ public final class HttpsProxy implements AutoCloseable {
                 updateFirewall();
                 Optional<Order> order = pollOrder(drains.isEmpty() ? POLL_INTERVAL : DRAIN_POLL_INTERVAL);
                 boolean isNew = order.isPresent() && !order.map(Order::sites).equals(desired);
-                // The leader may have died with the host, so its orders come seconds later.
+                // Avoid unresponsive hosts at once: the leader may have died with such a host, and new orders then
+                // take seconds.
                 Set<InetAddress> currentlyUnresponsive = unresponsiveHosts.get();
                 isNew |= !currentlyUnresponsive.equals(avoidedHosts);
                 avoidedHosts = currentlyUnresponsive;
@@ -228,10 +252,14 @@ public final class HttpsProxy implements AutoCloseable {
             }
         }
 
+        /// Returns whether HAProxy should run: there are routes, or no orders have arrived yet.
         private boolean isNeeded() {
             return desired.filter(sites -> sites.routes().isEmpty()).isEmpty();
         }
 
+        /// Applies the desired routes to HAProxy. After a failure, records the problem and schedules a retry.
+        ///
+        /// @return the backend servers that were removed
         private Set<HaproxyLayout.Server> reconcile() throws InterruptedException {
             Set<HaproxyLayout.Server> gone = Set.of();
             try {
@@ -264,8 +292,9 @@ public final class HttpsProxy implements AutoCloseable {
             problem = next;
         }
 
+        /// Keeps ports 80 and 443 open in the firewall exactly while HAProxy serves routes.
         private void updateFirewall() {
-            // Another program's ports must not be opened for it.
+            // While HAProxy does not run, another program may own the ports, and must not be exposed.
             boolean isServing = isNeeded() && haproxy.isRunning();
             if (isServing != isFirewallOpen) {
                 isFirewallOpen = isServing;
@@ -274,6 +303,7 @@ public final class HttpsProxy implements AutoCloseable {
             }
         }
 
+        /// Runs the callbacks of the drains whose servers are idle or whose deadline has passed, oldest first.
         private void completeDrains() {
             while (!drains.isEmpty()) {
                 Drain first = drains.getFirst();
@@ -306,7 +336,7 @@ public final class HttpsProxy implements AutoCloseable {
         }
     }
 
-    /// HAProxy goes on.
+    /// Stops supervising HAProxy and the moving addresses. The HAProxy process keeps running.
     @Override
     public void close() {
         addresses.close();

@@ -22,11 +22,16 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 
-/// Makes the readiness probe fail while this node is [cut off][PartitionCheck]. Only one thread may use it.
+/// Makes HAProxy's readiness probe fail while this node is partitioned from the swarm, as [PartitionCheck]
+/// decides. Not thread-safe.
 final class IsolationMonitor {
     private static final System.Logger LOG = System.getLogger(IsolationMonitor.class.getName());
 
-    /// HAProxy outlives its daemon, which may be the leader. This ends before other nodes' sessions count as lost.
+    /// The time after the daemon's last update for which HAProxy still reports to other nodes that this node has a
+    /// leader.
+    ///
+    /// HAProxy outlives the daemon, which may be the leader. The lease expires before the sessions of other nodes
+    /// count as lost.
     private static final Duration LEADER_LEASE = Duration.ofSeconds(6);
 
     private static final int TIMEOUT_MILLIS = 900;
@@ -41,7 +46,13 @@ final class IsolationMonitor {
         this.files = files;
     }
 
-    /// Takes two seconds if the session is lost and a neighbour is silent.
+    /// Determines whether this node is partitioned from the swarm, and passes the result to HAProxy's readiness
+    /// probe. Also saves the list of neighbours for the next daemon.
+    ///
+    /// Blocks for two seconds if the session is lost and a neighbour does not respond.
+    ///
+    /// @param session the state of this node's session with the leader
+    /// @param hasGuards whether any route has access control
     void updateReadiness(Session session, Surroundings surroundings, boolean hasGuards) throws IOException {
         // A daemon that starts while it is cut off learns no neighbours.
         if (!surroundings.equals(Surroundings.NONE) && !(surroundings.equals(savedSurroundings) && Files.exists(files.neighbours()))) {
@@ -64,6 +75,7 @@ final class IsolationMonitor {
         wasCutOff = isCutOff;
     }
 
+    /// Probes all saved neighbouring nodes in parallel, and returns the state of each.
     private List<Neighbour> probeNeighbours() {
         List<Neighbour> responses = new CopyOnWriteArrayList<>();
         try (var scope = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -84,6 +96,8 @@ final class IsolationMonitor {
         }
     }
 
+    /// Asks a peer's HAProxy on port 80 whether the peer has a leader. If that fails, checks only whether the
+    /// peer's host is reachable.
     private static Neighbour probe(Surroundings.Peer peer) {
         try (var socket = new Socket(Proxy.NO_PROXY)) {
             socket.connect(new InetSocketAddress(InetAddress.ofLiteral(peer.address()), 80), TIMEOUT_MILLIS);

@@ -17,7 +17,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/// Answers `routes.lua` on a Unix socket in HAProxy's root directory: one line for one line, on one thread.
+/// Serves requests from HAProxy's script `routes.lua` on a Unix socket in HAProxy's chroot directory. Each request
+/// and each response is a single line, and a single thread handles all requests.
 final class LineServer {
     private static final System.Logger LOG = System.getLogger(LineServer.class.getName());
     private static final int BACKLOG = 128;
@@ -32,7 +33,7 @@ final class LineServer {
         this.responder = responder;
     }
 
-    /// Safe to repeat.
+    /// Starts or stops the server, and restarts a needed server whose thread or socket file is gone. Idempotent.
     void setListening(boolean isNeeded) throws IOException {
         if (!isNeeded) {
             stop();

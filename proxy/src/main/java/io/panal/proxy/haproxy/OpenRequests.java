@@ -16,17 +16,21 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/// The requests that the proxies of all nodes still have open at one task of this node, which gets no new ones.
+/// Waits for the in-flight requests that the proxies of all nodes have at a local task, after the task was removed
+/// from load balancing.
 ///
-/// HAProxy closes its idle connections to such a task, so each remaining connection carries a request.
+/// HAProxy closes idle connections to such a task, so each remaining connection carries a request.
 ///
-/// @param namespace the task's namespace
+/// @param namespace the task's network namespace
+/// @param orders the source of this node's current network orders
 public record OpenRequests(Id<Service> service, NetworkNamespace namespace, Supplier<NetworkOrders> orders) {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
-    /// Waits for their end, but leaves the task the default grace period for its stop signal.
+    /// Waits until the task has no open requests, but reserves the default grace period for the task's stop
+    /// signal.
     ///
-    /// @return what is left of the grace period
+    /// @param grace the task's whole stop grace period
+    /// @return the rest of the grace period
     public Duration await(Duration grace) {
         Stopwatch waited = Stopwatch.start();
         Duration left = grace;
@@ -40,7 +44,10 @@ public record OpenRequests(Id<Service> service, NetworkNamespace namespace, Supp
         return left.isNegative() && !grace.isNegative() ? ContainerSpec.DEFAULT_GRACE : left;
     }
 
-    /// Nothing waits if no task remains: whoever stops a service, as before a backup, wants its end.
+    /// Returns whether the task has a connection from the ingress network on a proxied port.
+    ///
+    /// Returns false if the service has no ready task left: a service that is stopped as a whole, as before a
+    /// backup, should stop promptly.
     private boolean hasRequestsToAwait() {
         List<NetworkOrders.Overlay> ingress = orders.get().overlays().stream()
                 .filter(NetworkOrders.Overlay::ingress)

@@ -17,16 +17,18 @@ import org.apache.commons.codec.digest.DigestUtils;
 import org.apache.commons.codec.digest.Md5Crypt;
 import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
 
-/// Checks passwords for `routes.lua`, which remembers the answers. HAProxy itself does not know htpasswd's default
-/// hash, and would stop all routes of a thread for each bcrypt.
+/// Verifies HTTP Basic credentials for HAProxy's script `routes.lua`, which caches the results. HAProxy does not
+/// support htpasswd's default hash, and would block all routes of a thread for each bcrypt.
 ///
-/// A question is the line `DIGEST LOGIN`, with the login in base 64 as in the header. The answer is `right USER`
-/// or `wrong`; any other leaves the request undecided. One thread answers, so hashes take at most one core.
+/// A request is the line `DIGEST LOGIN`, with the login in Base64 as in the header. The response is `right USER`
+/// or `wrong`; any other response leaves the HTTP request undecided. A single thread responds, so hashing takes at
+/// most one CPU core.
 final class PasswordChecker {
 
-    /// Also htpasswd's limit. The time of SHA-crypt grows with the length.
+    /// Limits the length of a password, as htpasswd does, because the time of SHA-crypt grows with the length.
     private static final int PASSWORD_BYTES_MAX = 255;
 
+    /// Extracts the cost factor of bcrypt (group 1) or the rounds of SHA-crypt (group 2) from an htpasswd line.
     private static final Pattern COST = Pattern.compile(":\\$(?:2.\\$([0-9]+)|.\\$rounds=([0-9]+))\\$");
 
     private final LineServer server;
@@ -36,15 +38,16 @@ final class PasswordChecker {
         server = new LineServer(socket, line -> respond(line.split(" ", 2)));
     }
 
-    /// Listens as long as there are passwords.
+    /// Replaces the known password lists, and listens on the socket as long as there is any list.
     ///
-    /// @param desired lines of htpasswd, by their digest
+    /// @param desired the lists of htpasswd lines, by the digest of each list
     void serve(Map<String, List<String>> desired) throws IOException {
         passwords = desired;
         server.setListening(!desired.isEmpty());
     }
 
-    /// Roughly the time of the slowest hash: 80 µs for a round of bcrypt, and 2 µs for one of SHA-crypt.
+    /// Estimates the time to verify the slowest hash among htpasswd lines, in microseconds and at least 10 ms.
+    /// Assumes 80 µs for a round of bcrypt, and 2 µs for a round of SHA-crypt.
     static long costMicros(List<String> users) {
         return users.stream()
                 .flatMap(line -> COST.matcher(line).results())
@@ -58,6 +61,8 @@ final class PasswordChecker {
         server.stop();
     }
 
+    /// Returns `right USER`, `wrong` or `unknown` for a request that consists of a password list's digest and a
+    /// Base64 login.
     private String respond(String[] request) {
         List<String> users = passwords.get(request[0]);
         if (users == null || request.length < 2) {
@@ -72,6 +77,7 @@ final class PasswordChecker {
         }
     }
 
+    /// Returns the user's name if the login `NAME:PASSWORD` matches any of the htpasswd lines.
     private static Optional<String> authenticate(byte[] login, List<String> users) {
         int colon = new String(login, ISO_8859_1).indexOf(':');
         byte[] password = Arrays.copyOfRange(login, colon + 1, login.length);
@@ -81,7 +87,7 @@ final class PasswordChecker {
         String name = new String(login, 0, colon, UTF_8);
         Optional<String> userLine =
                 users.stream().filter(line -> line.startsWith(name + ":")).findFirst();
-        // An unknown name takes as long as a known one.
+        // Hash for an unknown name too, so that timing does not reveal which names exist.
         String line = userLine.orElse(users.getFirst());
         return matches(password, line.substring(line.indexOf(':') + 1)) ? userLine.map(_ -> name) : Optional.empty();
     }

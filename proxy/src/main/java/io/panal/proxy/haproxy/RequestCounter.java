@@ -17,10 +17,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-/// Counts the requests of services that scale. Only those count that have passed their route's guards.
+/// Counts the requests of autoscaled services at this node's HAProxy. Only requests that have passed their route's
+/// guards count.
 ///
-/// HAProxy's statistics have the requests that have reached a task. For those that wait for one, `routes.lua`
-/// sends the line `BACKEND COUNT` at the first, and then once a second.
+/// HAProxy's statistics cover the requests that have reached a task. For requests that wait for a task,
+/// `routes.lua` sends the line `BACKEND COUNT` at the first request, and then once a second.
 public final class RequestCounter {
     private static final Duration WAITING_REPORT_TTL = Duration.ofMillis(2500);
     private static final Pattern WAITING_REPORT_LINE = Pattern.compile("b([0-9]{1,6}) ([0-9]{1,6})");
@@ -29,13 +30,17 @@ public final class RequestCounter {
     private final LineServer server;
     private final TrafficCounter traffic = new TrafficCounter();
 
-    /// The waiting requests, by target.
+    /// The latest report of requests that wait for a ready task, by target (service and port).
     private final Map<String, WaitingRequests> waiting = new ConcurrentHashMap<>();
     private volatile HaproxyLayout layout = HaproxyLayout.NONE;
     private volatile boolean hasPredecessors;
     private volatile Runnable listener = () -> {};
+    /// The total number of requests of each target at the previous call of [#count].
     private Map<String, Long> totals = Map.of();
 
+    /// A report from HAProxy of how many requests wait for a ready task of a target.
+    ///
+    /// @param expiry the deadline after which the report is stale
     private record WaitingRequests(int count, Deadline expiry) {}
 
     RequestCounter(HaproxyFiles files) {
@@ -43,16 +48,21 @@ public final class RequestCounter {
         server = new LineServer(files.waitingSocket(), this::onWaitingReport);
     }
 
-    /// @param callback when requests begin to wait for a service; must not block
+    /// Sets the callback that runs when requests begin to wait for a service without a ready task. The callback
+    /// must not block.
     public void onWaiting(Runnable callback) {
         listener = callback;
     }
 
+    /// Returns the counter that derives each route's traffic statistics from the access log.
     public TrafficCounter traffic() {
         return traffic;
     }
 
-    /// Only for the thread that changes HAProxy.
+    /// Adopts HAProxy's new layout, and listens for reports of waiting requests if any service starts on demand.
+    /// Only the thread that changes HAProxy may call this method.
+    ///
+    /// @param isReloaded whether HAProxy processes from before a reload still run
     void updateLayout(HaproxyLayout next, boolean isReloaded) throws IOException {
         layout = next;
         hasPredecessors = isReloaded;
@@ -67,6 +77,8 @@ public final class RequestCounter {
         server.stop();
     }
 
+    /// Records a line `BACKEND COUNT` from `routes.lua`, and runs the callback if requests have just begun to
+    /// wait. Returns the empty response.
     private String onWaitingReport(String line) {
         Matcher parts = WAITING_REPORT_LINE.matcher(line);
         List<HaproxyLayout.Backend> backends = layout.backends();
@@ -81,10 +93,12 @@ public final class RequestCounter {
         return "";
     }
 
-    /// The value of [io.panal.core.agent.LoadReport#requests]. Only for one thread.
+    /// Returns the number of open and waiting requests by service ID, for
+    /// [io.panal.core.agent.LoadReport#requests]. A service without any request since the last call is absent.
+    /// Only a single thread may call this method.
     ///
     /// @param awake the services with ready tasks
-    /// @throws IOException if HAProxy does not answer
+    /// @throws IOException if HAProxy does not respond
     public Map<String, Integer> count(Set<Id<Service>> awake) throws IOException {
         Map<String, Integer> counts = new HashMap<>();
         waiting.values().removeIf(queue -> queue.expiry().isOver());
@@ -113,8 +127,8 @@ public final class RequestCounter {
         return counts;
     }
 
-    /// Only the kernel knows the WebSockets of former processes. An idle connection counts too, until it is
-    /// closed.
+    /// Counts this host's TCP connections to a backend's servers, including idle connections. The WebSockets of
+    /// HAProxy processes from before a reload show only in the kernel's socket table.
     private static int countConnections(HaproxyLayout.Backend backend) throws IOException {
         try (TcpSockets sockets = TcpSockets.open(NetworkNamespace.ofProcess())) {
             return sockets.connectionsTo(backend.servers().stream()

@@ -17,9 +17,16 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+/// The rules of a route, serialized for HAProxy's script `routes.lua`.
+///
+/// @param lines the rules in order, each as the kind followed by comma-separated, URL-encoded fields
+/// @param compresses whether responses are compressed with gzip
 record RuleLines(List<String> lines, boolean compresses, boolean allowsTunnels, boolean allowsPlainHttp) {
-    /// @param guarded the keys of other routes with guards, to which no other spelling of a path may lead
-    /// @param services the ids of those in the ingress network, by name
+    /// Serializes the rules of a route.
+    ///
+    /// @param guarded the keys of other routes with guards, which must not be bypassed through this route by
+    ///     another spelling of a path
+    /// @param services the IDs of the services in the ingress network, by name
     static RuleLines of(Route route, List<String> guarded, Map<String, Id<Service>> services) {
         Stream<String> outside = guarded.stream().map(key -> formatLine("outside", List.of(key.toLowerCase(Locale.ROOT))));
         Stream<String> ofRoute =
@@ -87,6 +94,7 @@ record RuleLines(List<String> lines, boolean compresses, boolean allowsTunnels, 
                 .collect(Collectors.joining("", kind, ""));
     }
 
+    /// Returns whether a serialized rule restricts access: an IP allowlist, passwords or forward authentication.
     static boolean isGuard(String line) {
         return Stream.of("allow,", "passwords,", "auth,").anyMatch(line::startsWith);
     }
@@ -99,13 +107,15 @@ record RuleLines(List<String> lines, boolean compresses, boolean allowsTunnels, 
         return digest(lines) + "-" + lines.size();
     }
 
-    /// What follows the backend in `routes.map`, so that a route and its guards change in one step.
+    /// Returns the rules' ID and the flags that follow the backend's name in `routes.map`, or an empty string if
+    /// there are neither. Sharing an entry makes a route and its guards change atomically.
     String suffix() {
         String flags =
                 (allowsPlainHttp ? ":plain" : "") + (allowsTunnels ? ":tunnels" : "") + (compresses ? ":gzip" : "");
         return lines.isEmpty() && flags.isEmpty() ? "" : ":" + id() + flags;
     }
 
+    /// Adds each line to the entries of `rules.map`, under the key `ID.POSITION`.
     void addTo(Map<String, String> rules) {
         String id = lines.isEmpty() ? "" : id();
         for (int at = 0; at < lines.size(); at++) {

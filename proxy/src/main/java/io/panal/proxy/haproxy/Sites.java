@@ -19,15 +19,18 @@ import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// What the orders want of the proxy. A *target* is a service and a port of its tasks.
+/// The desired state of this node's proxy, derived from the leader's orders. A *target* is a service and a port of
+/// the service's tasks.
 ///
 /// @param routes the sites, by each of [Route#keys]
-/// @param servers by target, the address and port of each ready task
-/// @param awaited the targets that have no ready task, and should get one; true if that is on demand
-/// @param certificates PEM by host name
-/// @param challenges the answers of HTTP-01, by token
-/// @param passwords lines of htpasswd, by their digest
-/// @param nodes the addresses of the swarm's nodes; `named` if a trusted proxy has just this address, or `unnamed`
+/// @param servers the address and port of each ready task, by target
+/// @param awaited the targets that have no ready task but expect a task; the value is true if the task starts on
+///     demand
+/// @param certificates the PEM text by host name
+/// @param challenges the responses to ACME HTTP-01 challenges, by token
+/// @param passwords the lists of htpasswd lines, by the digest of each list
+/// @param nodes the addresses of the swarm's nodes; the value is `named` if a trusted proxy has exactly this
+///     address, otherwise `unnamed`
 record Sites(
         Map<String, Site> routes,
         Map<String, List<String>> servers,
@@ -39,12 +42,15 @@ record Sites(
         HttpsSettings settings) {
     static final Sites NONE = empty(HttpsSettings.NONE);
 
-    /// A target that never has a task.
+    /// The placeholder target of closed routes, which never has a task.
     private static final String CLOSED_TARGET = "closed";
 
-    /// Ends a target whose tasks speak TLS.
+    /// The suffix of a backend target (service and port) whose tasks expect TLS connections from the proxy.
     static final String TLS_SUFFIX = ":tls";
 
+    /// The destination of a route, and the rules that apply to the route's requests.
+    ///
+    /// @param target the destination as `SERVICE_ID:PORT`
     record Site(String target, RuleLines rules) {}
 
     private static Sites empty(HttpsSettings settings) {
@@ -59,7 +65,9 @@ record Sites(
                 settings);
     }
 
-    /// @throws IllegalArgumentException if a leader has sent what it should have refused
+    /// Derives the proxy's desired state from a node's network orders.
+    ///
+    /// @throws IllegalArgumentException if the orders contain a value that the leader should have rejected
     static Sites of(NetworkOrders orders) {
         return of(proxiedServices(orders), orders.https(), orders.nodes());
     }
@@ -95,13 +103,14 @@ record Sites(
         return sites;
     }
 
-    /// Makes a key respond with 503, unless a route has it.
+    /// Makes the proxy respond with 503 for a route key (host and path), unless a route already serves the key.
     private void addClosedRoute(String key) {
         routes.putIfAbsent(key, new Site(CLOSED_TARGET, new RuleLines(List.of(), false, false, false)));
         servers.put(CLOSED_TARGET, List.of());
     }
 
-    /// Gives the paths that a host's route excludes to the routes without a host that have them.
+    /// Adds routing entries that send the paths excluded from a host's route to the matching routes without a
+    /// host.
     private void addHostlessPaths(List<Route> allRoutes) {
         Map<String, Site> hostless = new TreeMap<>(routes);
         hostless.keySet().removeIf(key -> !key.startsWith(Route.ANY_HOST + "/"));
@@ -120,6 +129,8 @@ record Sites(
         added.forEach(routes::putIfAbsent);
     }
 
+    /// Returns the longest route key that is a prefix of a request's host and path, or an empty string if no key
+    /// matches.
     private String findLongestKey(String request) {
         String key = request;
         while (!key.isEmpty() && !routes.containsKey(key)) {
@@ -128,7 +139,8 @@ record Sites(
         return key;
     }
 
-    /// By their host, by the wildcard that covers it, and by [Route#ANY_HOST] if requests can fall to that.
+    /// Returns the routes with access restrictions on a path, indexed by host, by the wildcard that covers the
+    /// host, and by [Route#ANY_HOST] if requests can fall through to a route without a host.
     private static Map<String, List<Route>> indexGuardedRoutes(List<NetworkOrders.BalancedService> services, List<Route> closed) {
         Map<String, List<Route>> guarded = new HashMap<>();
         Set<String> wholeHosts = services.stream()
@@ -152,7 +164,8 @@ record Sites(
         return guarded;
     }
 
-    /// The keys of the guarded routes whose requests this one would get if their paths were spelt otherwise.
+    /// Returns the keys of the other guarded routes whose requests would reach `route` if a client spelt the path
+    /// differently.
     private static List<String> findGuardedKeysBelow(Route route, Map<String, List<Route>> guarded) {
         String path = route.keys().getFirst().substring(route.host().length());
         return guarded.getOrDefault(route.host(), List.of()).stream()
@@ -171,7 +184,8 @@ record Sites(
                 .forEach(address -> nodes.put(address, named.contains(address) ? "named" : "unnamed"));
     }
 
-    /// Nodes report their addresses themselves, so the text may be anything.
+    /// Returns the canonical form of an IP address, or nothing for a loopback address or invalid text. Nodes
+    /// report their own addresses, so the text is untrusted.
     private static Stream<String> normalizeAddress(String text) {
         try {
             InetAddress address = InetAddress.ofLiteral(text.split("%", 2)[0]);
@@ -199,6 +213,8 @@ record Sites(
         }
     }
 
+    /// Registers the addresses of a service's tasks as the servers of a backend target, and records whether
+    /// requests must wait for a task.
     private void addTarget(
             NetworkOrders.BalancedService service, String target, ToIntFunction<NetworkOrders.Backend> portOfTask) {
         if (service.awaitsTask()) {
@@ -212,7 +228,8 @@ record Sites(
                         .toList());
     }
 
-    /// The services that have routes, or judge the requests of others.
+    /// Returns the services in the ingress network that have routes, or that act as the forward authentication
+    /// server of a route.
     static List<NetworkOrders.BalancedService> proxiedServices(NetworkOrders orders) {
         return orders.overlays().stream()
                 .filter(NetworkOrders.Overlay::ingress)
@@ -222,6 +239,7 @@ record Sites(
                 .toList();
     }
 
+    /// Returns the name of a target, `SERVICE_ID:PORT`.
     static String target(Id<Service> service, int port) {
         return service + ":" + port;
     }
@@ -230,7 +248,8 @@ record Sites(
         return target.split(":", -1)[0];
     }
 
-    /// Without the tasks on some hosts. A target keeps them if it has no others, as a virtual address does.
+    /// Returns a copy without the tasks on the given hosts. A target that has no other tasks stays unchanged, as a
+    /// service's virtual IP does.
     Sites withoutTasksOn(Set<InetAddress> hosts, NetworkOrders orders) {
         if (hosts.isEmpty()) {
             return this;

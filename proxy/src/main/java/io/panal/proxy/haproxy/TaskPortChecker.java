@@ -32,26 +32,36 @@ final class TaskPortChecker {
     private static final int CONNECT_TIMEOUT_MILLIS = 200;
     private static final int PORTS_SHOWN_MAX = 5;
 
-    /// The daemon's relay for IPv6 clients listens in each task too, on one of the highest ports.
+    /// The highest listening port that a message lists. The daemon's relay for IPv6 clients also listens in each
+    /// task, on a very high port.
     private static final int LAST_PORT_SHOWN = 65_000;
 
+    /// The time that a newly seen task has to listen on a published port before a warning.
     private static final Duration START_GRACE = Duration.ofSeconds(29);
 
     private final Dataplane dataplane;
 
-    /// A dashboard asks every few seconds, so a task that has listened once is not looked at again.
+    /// Caches the task ports that were found open. A dashboard polls every few seconds, so these ports are not
+    /// checked again.
     private Set<TaskPort> listening = Set.of();
 
-    /// By task with published ports: when it must listen; empty once it has.
+    /// The deadline by which each task with published ports must listen, by task name; empty once the task has
+    /// listened.
     private Map<String, Optional<Deadline>> listenDeadlines = Map.of();
 
+    /// A TCP port of a task, as the key for the results of port checks.
+    ///
+    /// @param task the task's ID
     private record TaskPort(String task, int port) {}
 
     TaskPortChecker(Dataplane dataplane) {
         this.dataplane = dataplane;
     }
 
-    /// @return by the name of a route, a sentence about one of its tasks
+    /// Finds the routes for which a ready local task does not listen on the route's port, or on the port for
+    /// forward authentication.
+    ///
+    /// @return a message about the first such task, by route name
     synchronized Map<String, String> findClosedRoutePorts(NetworkOrders orders) {
         Map<String, String> closed = new TreeMap<>();
         Map<TaskPort, Optional<String>> reasons = new HashMap<>();
@@ -79,7 +89,8 @@ final class TaskPortChecker {
         return closed;
     }
 
-    /// Many services publish a port that they do not use, so a task counts only if all of them refuse.
+    /// Returns a warning for each service with a ready local task that refuses connections on all published ports.
+    /// A single closed port does not count, because many services publish an unused port.
     synchronized List<Condition> findClosedPublishedPorts(NetworkOrders orders) {
         Map<String, Condition> found = new TreeMap<>();
         Map<String, Optional<Deadline>> next = new HashMap<>();
@@ -97,6 +108,10 @@ final class TaskPortChecker {
         return List.copyOf(found.values());
     }
 
+    /// Returns a message about the service's first local task that refuses all published TCP ports after the start
+    /// grace period.
+    ///
+    /// @param next the map that receives each task's deadline for the next check
     private Optional<String> checkPublishedPorts(NetworkOrders.BalancedService service, Map<String, Optional<Deadline>> next) {
         Optional<String> cause = Optional.empty();
         if (service.ports().isEmpty()
@@ -117,7 +132,8 @@ final class TaskPortChecker {
         return cause;
     }
 
-    /// A range of ports is not tried, because that would take long.
+    /// Returns a message if the task refuses connections on all given ports. More than [#PORTS_SHOWN_MAX] ports,
+    /// such as a range, are not probed, because that would take long.
     private Optional<String> describeIfAllClosed(NetworkOrders.Backend task, List<PortConfig> ports) {
         return ports.size() <= PORTS_SHOWN_MAX
                         && ports.stream()
@@ -141,6 +157,10 @@ final class TaskPortChecker {
         return task.name().substring(task.name().lastIndexOf('.') + 1);
     }
 
+    /// Returns a message that names the task's listening ports if `port` is closed, or empty if the port is open
+    /// or the task has exited.
+    ///
+    /// @param role the word that describes the port in the message
     private Optional<String> describeIfClosed(NetworkOrders.Backend task, int port, String role) {
         try (TcpSockets sockets = TcpSockets.open(new NetworkNamespace(dataplane.namespace(id(task))))) {
             Set<Integer> ports = sockets.listeningPorts();
@@ -164,7 +184,8 @@ final class TaskPortChecker {
         }
     }
 
-    /// A task may get a port's connections without a socket on it, by its own rules of nf_tables.
+    /// Returns whether a TCP connection to the port is refused. The list of sockets is no proof, because a task
+    /// may redirect a port with its own nf_tables rules.
     private static boolean refusesConnection(String address, int port) throws IOException {
         try (var socket = new Socket()) {
             socket.connect(new InetSocketAddress(address, port), CONNECT_TIMEOUT_MILLIS);

@@ -25,38 +25,47 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.BiFunction;
 
-/// Counts the requests of each route and task in the access log. Only the proxy's thread feeds it.
+/// Counts the requests of each route and task by parsing HAProxy's access log. Only the proxy's thread may read
+/// the log and update the routes.
 ///
-/// HAProxy's statistics know backends and not routes, begin anew at a reload, and lack the previous processes.
+/// HAProxy's own statistics do not suffice: the counters are by backend and not by route, are reset by a reload,
+/// and omit the processes from before a reload.
 public final class TrafficCounter {
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(3);
     private static final int READ_BUFFER_BYTES = 64 << 10;
-    /// HAProxy cuts a line at 2048 bytes, and its end is then the client's text.
+    /// The length from which a log line is ignored. HAProxy truncates a line at 2048 bytes, and the last fields
+    /// are then untrusted text from the client.
     private static final int LINE_BYTES_MAX = 2040;
-    /// A client that leaves sooner has changed its mind. A limit of one second includes the handshake.
+    /// The shortest wait after which a client's disconnect counts as a timeout and not as a cancellation. The
+    /// value is below one second, because a client's one-second timeout includes the handshake.
     private static final int TIMEOUT_MILLIS_MIN = 800;
 
     private static final int SLOW_REQUEST_MILLIS = 5000;
 
-    /// @param path one of [Route#keys], without its host
+    /// A path prefix, and the route to which matching requests are attributed.
+    ///
+    /// @param path an element of [Route#keys], without the host
     private record RoutePrefix(String path, RouteTraffic.Key route) {}
 
     private final SequencedMap<RouteTraffic.Key, RequestCounts> countsByRoute = new LinkedHashMap<>();
     private final SequencedMap<Id<Task>, RequestCounts> countsByTask = new LinkedHashMap<>();
-    /// By host, the longest first.
+    /// The path prefixes of the routes by host name, with the longest prefix first.
     private final Map<String, List<RoutePrefix>> prefixes = new HashMap<>();
-    /// By address. An entry stays for its task's last lines, until another task gets the address.
+    /// The task IDs by IP address. An entry stays until another task gets the address, so that the last log lines
+    /// of a removed task are still counted.
     private final Map<String, Id<Task>> tasksByAddress = new HashMap<>();
 
     private volatile Runnable listener = () -> {};
     private Deadline nextReport = Deadline.after(Duration.ZERO);
+    /// The offset in the access log up to which lines have been counted, in bytes.
     private long position;
 
-    /// @param callback when there is something to [#takeReport]; must not block
+    /// Sets the callback that runs when [#takeReport] has new counts to return. The callback must not block.
     public void onReportReady(Runnable callback) {
         listener = callback;
     }
 
+    /// Updates the routes and the task addresses to which log lines are attributed.
     void updateRoutes(List<NetworkOrders.BalancedService> services) {
         prefixes.clear();
         for (NetworkOrders.BalancedService service : services) {
@@ -74,12 +83,14 @@ public final class TrafficCounter {
                         Comparator.comparingInt(prefix -> -prefix.path().length())));
     }
 
-    /// Passes over what the log has now, at the daemon's start and after a rotation.
+    /// Skips the current content of the access log without counting. Called at the daemon's start and after a
+    /// rotation.
     void seekToEnd(Path log) {
         position = log.toFile().length();
     }
 
-    /// Counts the lines that are new.
+    /// Counts the lines that were appended to the access log since the last call. If there are counts to report,
+    /// runs the callback, at most once in [#REPORT_INTERVAL].
     void read(Path log) throws IOException {
         long size = log.toFile().length();
         position = size < position ? 0 : position;
@@ -98,7 +109,9 @@ public final class TrafficCounter {
         }
     }
 
-    /// @return how much of the text is done with; the rest is the beginning of a line
+    /// Counts the request of each complete line in a chunk of the access log.
+    ///
+    /// @return the number of consumed characters; the rest is the beginning of an incomplete line
     private synchronized int countLines(String text) {
         int start = 0;
         for (int end = text.indexOf('\n'); end >= 0; end = text.indexOf('\n', start)) {
@@ -110,8 +123,10 @@ public final class TrafficCounter {
         return text.length() - start > LINE_BYTES_MAX ? text.length() : start;
     }
 
-    /// Reads `TIME CLIENT STATUS BYTES TOTAL "METHOD" "HOST" "PATH" [unix:]TASK STATE WAIT`. A pattern would cost
-    /// a busy proxy too much of its rate.
+    /// Parses a log line, and adds the request to the counts of the route and the task.
+    ///
+    /// The format is `TIME CLIENT STATUS BYTES TOTAL "METHOD" "HOST" "PATH" [unix:]TASK STATE WAIT`. A regular
+    /// expression would cost a busy proxy too much throughput.
     private void countLine(String text) {
         var line = new LogFields(text);
         if (!line.isComplete()) {
@@ -134,7 +149,13 @@ public final class TrafficCounter {
         }
     }
 
-    /// The state's letters say who ended the request, and in which phase (configuration manual 2.6, section 8.5).
+    /// Classifies a logged request as a success, a slow response, a server error or a client timeout. Returns
+    /// [RequestCounts#NONE] for a request that does not count.
+    ///
+    /// The letters of the termination state say which side ended the request, and in which phase (configuration
+    /// manual 2.6, section 8.5).
+    ///
+    /// @param hasTask whether the request was sent to a known task
     private static RequestCounts classifyRequest(LogFields line, boolean hasTask) {
         long status = line.number(2);
         char terminationCause = line.letter(9, 0);
@@ -150,7 +171,7 @@ public final class TrafficCounter {
         if ((status >= 500 && status != 501 && status != 505) || (!hasResponse && terminationCause == 'S')) {
             return new RequestCounts(1, 1, 0, 0, millis);
         }
-        // The proxy's redirects and the guards' refusals would hide a failure among their number.
+        // Redirects by the proxy and rejections by guards do not count, because that would dilute the error rate.
         return hasTask ? new RequestCounts(1, 0, 0, millis >= SLOW_REQUEST_MILLIS ? 1 : 0, millis) : RequestCounts.NONE;
     }
 
@@ -167,7 +188,8 @@ public final class TrafficCounter {
         return !countsByRoute.isEmpty() || !countsByTask.isEmpty();
     }
 
-    /// What has been counted since the last call. For any thread.
+    /// Removes and returns the counts since the last call, or empty if there are none. Entries beyond
+    /// [TrafficReport#ENTRIES_MAX] stay for the next call. Any thread may call this method.
     public synchronized Optional<TrafficReport> takeReport() {
         if (!hasUnreportedCounts()) {
             return Optional.empty();
@@ -188,7 +210,7 @@ public final class TrafficCounter {
         return taken;
     }
 
-    /// The words of a line, which may be any text.
+    /// Splits an access log line into space-separated fields. The line is untrusted, and may be malformed.
     private static final class LogFields {
         private static final int COUNT = 11;
 
@@ -212,7 +234,9 @@ public final class TrafficCounter {
             return starts[field + 1] - starts[field] - 1;
         }
 
-        /// @param quotes how many characters to leave out at each end
+        /// Returns the text of the field with the given index.
+        ///
+        /// @param quotes the number of characters to strip from each end
         String text(int field, int quotes) {
             return line.substring(starts[field] + quotes, starts[field + 1] - 1 - quotes);
         }
@@ -221,7 +245,8 @@ public final class TrafficCounter {
             return line.charAt(starts[field] + at);
         }
 
-        /// -1 if it is none, as HAProxy writes it.
+        /// Parses a field as a decimal number. Returns -1 for any other text, as HAProxy does for a missing
+        /// value.
         long number(int field) {
             try {
                 return Long.parseLong(line, starts[field], starts[field + 1] - 1, 10);

@@ -1,7 +1,7 @@
-/// Runs HAProxy for the swarm's routes on this node. `docs/decisions/https.md` says why and how.
+/// Runs HAProxy for the swarm's routes on this node. `docs/decisions/https.md` explains why and how.
 ///
-/// **Invariant:** a text reaches HAProxy only if it is a checked `Route`, an IP address, base64url or PEM; and the
-/// stored [io.panal.proxy.haproxy.HaproxyLayout] exists only while it is what the running HAProxy has.
+/// **Invariant:** a string reaches HAProxy only as a validated `Route`, an IP address, base64url or PEM; and the
+/// stored [io.panal.proxy.haproxy.HaproxyLayout] exists only while matching the running HAProxy.
 @NullMarked
 package io.panal.proxy.haproxy;
 

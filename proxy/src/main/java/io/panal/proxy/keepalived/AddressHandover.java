@@ -16,15 +16,17 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/// Lets the requests at an address end before it moves, because the next holder would reset their connections.
+/// Drains the connections to a moving address before this node releases the address, because the next holder would
+/// reset open connections.
 ///
-/// New connections are dropped meanwhile. Their clients try again after a second, and reach the next holder.
+/// New connections are dropped meanwhile. The clients retry after a second, and reach the next holder.
 final class AddressHandover {
     static final String TABLE_PREFIX = "panal_handover_";
 
     private static final System.Logger LOG = System.getLogger(AddressHandover.class.getName());
 
-    /// A connection that outlasts this is a stream or is idle, and new clients do not wait for it.
+    /// Limits each wait for open connections. A connection that lasts longer is a stream or is idle, and is not
+    /// worth delaying new clients.
     private static final Duration REQUEST_TIMEOUT = Duration.ofMillis(1700);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
@@ -39,11 +41,12 @@ final class AddressHandover {
         table = TABLE_PREFIX + order.routerId();
     }
 
-    /// Returns when the address may go.
+    /// Waits for open connections, drops new SYN packets, and then waits for the connections that began meanwhile.
+    /// Returns when the address may be released. A failure is only logged.
     void begin() throws InterruptedException {
         try (Netlink netfilter = Netlink.netfilter(NetworkNamespace.ofProcess())) {
             Set<InetSocketAddress> longLivedClients = awaitDisconnect(netfilter, connectedClients(netfilter, _ -> true)::contains);
-            // The element ends by itself, should the daemon die.
+            // The set element expires, in case the daemon dies.
             Programs.run("nft", """
                     table %1$s %2$s {
                         set closed { typeof %1$s daddr; flags timeout; elements = { %3$s timeout 4s }; }
@@ -59,12 +62,14 @@ final class AddressHandover {
         }
     }
 
-    /// Safe to repeat.
+    /// Deletes the nf_tables table that drops new connections to the address. Idempotent.
     void end() throws IOException, InterruptedException {
         Programs.run("nft", "add table %1$s %2$s; delete table %1$s %2$s".formatted(family, table));
     }
 
-    /// @return the clients that are still connected
+    /// Waits up to [#REQUEST_TIMEOUT] until the selected clients have no open connection to the address.
+    ///
+    /// @return the selected clients that are still connected
     private Set<InetSocketAddress> awaitDisconnect(Netlink netfilter, Predicate<InetSocketAddress> isAwaited)
             throws IOException, InterruptedException {
         Deadline end = Deadline.after(REQUEST_TIMEOUT);

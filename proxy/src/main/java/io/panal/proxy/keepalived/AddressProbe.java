@@ -24,16 +24,18 @@ import java.util.concurrent.Future;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// What a candidate finds before an address is added.
+/// The result of a candidate node's check for conflicts, before a moving address (floating IP) is added to the
+/// swarm.
 ///
-/// @param user who answers at the address; empty if nobody does
-/// @param routerIds the VRRP groups of the host's own keepalived, which would read Panal's packets too
+/// @param user a description of the host that already uses the address; empty if the address is free
+/// @param routerIds the VRRP router IDs of the host's own keepalived, which would receive Panal's packets too
 public record AddressProbe(String user, List<Integer> routerIds) {
     private static final Path HOST_CONFIG_DIRECTORY = Path.of("/etc/keepalived");
     private static final Pattern ROUTER_ID = Pattern.compile("virtual_router_id\\s+([0-9]{1,3})");
     private static final int DISCARD_PORT = 9;
 
-    /// The kernel asks a second time after one second.
+    /// The time to wait for a reply from the probed address. Covers the kernel's second ARP or neighbour request,
+    /// which follows after one second.
     private static final int TIMEOUT_MILLIS = 1200;
 
     public AddressProbe {
@@ -41,6 +43,8 @@ public record AddressProbe(String user, List<Integer> routerIds) {
         routerIds = List.copyOf(routerIds).stream().limit(255).toList();
     }
 
+    /// Checks from this node whether the requested address is already in use, and collects the VRRP router IDs
+    /// that the host uses. Blocks for about a second.
     public static AddressProbe probe(MovingAddress requested) throws IOException, InterruptedException {
         InetAddress address = InetAddress.ofLiteral(requested.address());
         if (NetworkInterface.getByInetAddress(address) != null) {
@@ -50,11 +54,12 @@ public record AddressProbe(String user, List<Integer> routerIds) {
             return new AddressProbe(
                     resolveMac(address).map("the host with the MAC "::concat).orElse(""), readHostRouterIds());
         }
-        // A cloud's network may answer ARP for every address.
+        // A cloud's network may respond to ARP for every address, so ping instead.
         return new AddressProbe(address.isReachable(TIMEOUT_MILLIS) ? "a host that responds there" : "", readHostRouterIds());
     }
 
-    /// What several nodes have found; empty if none has answered.
+    /// Merges the results of several nodes' probes, ignoring failed and unfinished probes. Returns empty if no
+    /// node has responded.
     public static Optional<AddressProbe> merge(List<Future<AddressProbe>> responses) {
         return responses.stream()
                 .filter(response -> response.state() == Future.State.SUCCESS)
@@ -66,6 +71,10 @@ public record AddressProbe(String user, List<Integer> routerIds) {
                                 .toList()));
     }
 
+    /// Returns the error response for a requested address that is in use or could not be probed, or empty if the
+    /// address is free.
+    ///
+    /// @param result the merged probes; empty if no node has responded
     public static Optional<Response> findRejection(Optional<AddressProbe> result, MovingAddress requested) {
         if (result.isEmpty()) {
             return Optional.of(new Response.Unavailable(
@@ -75,7 +84,8 @@ public record AddressProbe(String user, List<Integer> routerIds) {
                 .map(probe -> AddressControl.inUse(requested.address(), probe.user));
     }
 
-    /// Has the kernel ask by ARP or neighbour discovery, which a host answers also behind a firewall.
+    /// Returns the MAC of the host that has the address, if any. Makes the kernel use ARP or neighbour discovery,
+    /// to which even a host behind a firewall responds.
     private static Optional<String> resolveMac(InetAddress address) throws IOException, InterruptedException {
         try (Netlink route = Netlink.route(NetworkNamespace.ofProcess());
                 var socket = new DatagramSocket()) {
@@ -89,6 +99,7 @@ public record AddressProbe(String user, List<Integer> routerIds) {
         }
     }
 
+    /// Returns the VRRP router IDs in the files below `/etc/keepalived`.
     private static List<Integer> readHostRouterIds() throws IOException {
         List<Integer> found = new ArrayList<>();
         try (Stream<Path> files = Files.isDirectory(HOST_CONFIG_DIRECTORY) ? Files.walk(HOST_CONFIG_DIRECTORY) : Stream.empty()) {

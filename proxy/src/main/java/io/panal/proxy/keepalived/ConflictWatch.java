@@ -14,7 +14,8 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Optional;
 
-/// Finds another host on the link that has a moving address while this node holds it.
+/// Detects an IP address conflict: another host on the link that uses a moving address while this node is the
+/// holder.
 final class ConflictWatch {
     private static final System.Logger LOG = System.getLogger(ConflictWatch.class.getName());
     private static final Duration PROBE_INTERVAL = Duration.ofSeconds(3);
@@ -30,7 +31,9 @@ final class ConflictWatch {
         this.address = address;
     }
 
-    /// Returns the other host's MAC without waiting, and starts the next probe if it is due.
+    /// Returns the MAC of a conflicting host, if any, without blocking, and starts the next probe when due.
+    ///
+    /// @param isHeld whether this node holds the address; false resets the result
     synchronized Optional<String> poll(boolean isHeld) {
         if (!isHeld) {
             lastResponse = Optional.empty();
@@ -50,7 +53,10 @@ final class ConflictWatch {
         }
     }
 
-    /// Two probes in a row must agree, because two nodes hold the address for a moment when it moves.
+    /// Records a probe's result, and reports or clears a conflict only when two probes in a row agree. During a
+    /// failover, two nodes hold the address for a moment.
+    ///
+    /// @param mac the MAC of the other host that responded, if any
     private synchronized void recordResponse(Optional<String> mac) {
         if (mac.isPresent() == lastResponse.isPresent()) {
             conflictingMac = mac;

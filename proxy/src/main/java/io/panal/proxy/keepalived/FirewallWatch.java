@@ -19,23 +19,25 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Finds the proxy's ports that this host's firewall closes to all clients of a moving address.
+/// Finds the proxy's ports that this host's firewall blocks for all clients of a moving address.
 ///
-/// The result does not depend on who holds the address, so a move cannot cause the next one.
+/// The result does not depend on which node holds the address, so a failover cannot trigger another failover.
 final class FirewallWatch {
     private static final System.Logger LOG = System.getLogger(FirewallWatch.class.getName());
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
     private Deadline nextCheck = Deadline.after(Duration.ZERO);
 
-    /// The generation of nf_tables in which all ports were open; it need not be read again.
+    /// The generation of the nf_tables ruleset in which all ports were found open. The rules are not read again
+    /// until the generation changes.
     private Optional<Integer> openGeneration = Optional.empty();
 
     private Optional<List<BlockedPort>> lastResult = Optional.empty();
     private List<BlockedPort> confirmed = List.of();
     private boolean hasFailed;
 
-    /// Returns what two checks in a row have found, because a firewall drops everything while it reloads.
+    /// Returns the ports that the firewall blocks for an address, checking at most once a second. A change counts
+    /// only after two equal checks in a row, because a firewall drops everything during a reload.
     List<BlockedPort> poll(AddressOrder order) {
         if (!nextCheck.isOver()) {
             return confirmed;
@@ -77,7 +79,8 @@ final class FirewallWatch {
         return blocked;
     }
 
-    /// Returns the interfaces by which clients may arrive. A provider may route the address to any of them.
+    /// Returns the network interfaces on which clients of the address may arrive: the VRRP interface or, for an
+    /// address with a cloud provider's hook, all external interfaces, because the provider may route to any.
     private static List<Links.Link> findClientDevices(AddressOrder order) throws IOException {
         InetAddress source = InetAddress.ofLiteral(order.source());
         List<Links.Link> devices = new ArrayList<>();

@@ -27,20 +27,24 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Makes the keepalived of one address match its order. Only one thread at a time may use it.
+/// Reconciles the keepalived process of a single moving address with the leader's order. Not thread-safe.
 ///
-/// The daemon starts `watch.sh` in a session of its own, and that starts keepalived. Both outlive the daemon.
+/// The daemon starts the supervisor script `watch.sh` in a separate session, and the script starts keepalived.
+/// Both outlive the daemon.
 final class Keepalived {
     private static final System.Logger LOG = System.getLogger(Keepalived.class.getName());
     private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
     private static final Duration START_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
+    /// The time for which `watch.sh` may be suspended before the process is replaced.
     private static final Duration FREEZE_TIMEOUT = Duration.ofSeconds(5);
     private static final int PEERS_MAX = 64;
     private static final int PING_TIMEOUT_MILLIS = 200;
+    /// The number of ping replies in a row that prove that this node is not partitioned.
     private static final int PINGS_FOR_CONTACT = 2;
 
-    /// The VRRP priority to which `watch.sh` adds a holder's bonus. `docs/decisions/addresses.md` lists them all.
+    /// The base VRRP priority of the node that holds the address, to which `watch.sh` adds a bonus.
+    /// `docs/decisions/addresses.md` lists all priorities.
     private static final int HOLDER_PRIORITY = 250;
 
     private static final int HOLDER_PRIORITY_WITHOUT_HTTP = 116;
@@ -54,6 +58,7 @@ final class Keepalived {
     private Optional<String> conflictingMac = Optional.empty();
     private StoredOrder desired;
     private boolean isConfigWritten;
+    /// The `watch.sh` process that supervises keepalived.
     private Optional<ProcessHandle> watcher;
     private Deadline retry = Deadline.after(Duration.ZERO);
     private Deadline startDeadline = Deadline.after(START_TIMEOUT);
@@ -63,7 +68,7 @@ final class Keepalived {
     private int consecutivePingReplies;
     private int lostPings;
 
-    /// Adopts the processes of an earlier daemon.
+    /// Creates the controller for an address, and adopts the `watch.sh` process of a previous daemon, if any.
     Keepalived(KeepalivedFiles files, StoredOrder initialState) {
         this.files = files;
         desired = initialState;
@@ -73,7 +78,8 @@ final class Keepalived {
         HostAddresses.setMoving(address, true);
     }
 
-    /// Whether the running process can take this order by a reload.
+    /// Returns whether the running keepalived can apply an order by a reload: the address, the VRRP source and the
+    /// router ID are unchanged.
     boolean canReloadTo(AddressOrder order) {
         AddressOrder present = desired.order();
         return order.address().equals(present.address())
@@ -81,7 +87,10 @@ final class Keepalived {
                 && order.routerId() == present.routerId();
     }
 
-    /// Former peers stay: one that has not heard of its removal would take the silence for the holder's death.
+    /// Stores a new order as the desired state, which the next [#reconcile] applies.
+    ///
+    /// Previous peers keep getting VRRP advertisements: a peer that has not yet learnt of its removal would take
+    /// the silence for a failure of the holder.
     void updateOrder(AddressOrder order, boolean hasRoutes) {
         List<String> peers = Stream.concat(order.group().stream(), desired.peers().stream())
                 .filter(peer -> !peer.equals(order.source()))
@@ -93,9 +102,11 @@ final class Keepalived {
         desired = next;
     }
 
-    /// Starts what does not run, and renews the lease.
+    /// Starts keepalived if needed, renews the lease of `watch.sh`, and returns the address's state. A failure
+    /// becomes part of that state, and is retried after a delay.
     ///
-    /// @param witnesses other hosts whose answers show that this one is not cut off
+    /// @param hostAddresses the IP addresses that this host has now
+    /// @param witnesses other hosts whose ping replies show that this node is not partitioned
     AddressReport.State reconcile(List<Routes.LinkAddress> hostAddresses, boolean hasLeader, List<String> witnesses)
             throws InterruptedException {
         String name = desired.order().address();
@@ -120,6 +131,8 @@ final class Keepalived {
         }
     }
 
+    /// Updates and logs the obstacles for clients of the address: ports that the firewall blocks, and another host
+    /// with the same address.
     private void checkReachability() {
         AddressOrder order = desired.order();
         List<BlockedPort> blocked = desired.hasRoutes() ? firewall.poll(order) : List.of();
@@ -141,9 +154,11 @@ final class Keepalived {
         conflictingMac = mac;
     }
 
-    /// Tells `watch.sh` this node's priority as a backup, and its bonus as the holder.
+    /// Writes the lease file, from which `watch.sh` reads this node's VRRP priority as a backup and the bonus as
+    /// the holder.
     ///
-    /// A blocked port lowers both into one band, so the holder stays if all candidates are blocked alike.
+    /// A blocked port lowers both priorities into the same band, so the address does not move if all candidates
+    /// are blocked alike.
     private void renewLease(int bonus) throws IOException {
         // Different priorities keep two candidates from taking over in the same moment.
         List<String> group = desired.order().group();
@@ -159,6 +174,7 @@ final class Keepalived {
         files.write("lease", System.nanoTime() + " " + backup + " " + (holder - HOLDER_PRIORITY + bonus) + "\n");
     }
 
+    /// Logs when this node has acquired or released the address, and updates [#heldSince].
     private void recordHolding(boolean isHeld) throws IOException {
         if (isHeld != heldSince.isPresent()) {
             LOG.log(
@@ -174,7 +190,9 @@ final class Keepalived {
         }
     }
 
-    /// @param bonus is added to a holder's priority
+    /// Writes the configuration if changed, renews the lease, and starts `watch.sh` if the script is not running.
+    ///
+    /// @param bonus the amount to add to the VRRP priority while this node holds the address
     private void ensureRunning(int bonus) throws IOException, InterruptedException {
         if (!isConfigWritten) {
             Programs.require("keepalived");
@@ -205,7 +223,10 @@ final class Keepalived {
         }
     }
 
-    /// A node that is cut off takes the address too. When it returns, the holder that had company keeps it.
+    /// Pings one peer while this node holds the address, and returns true after two replies in a row.
+    ///
+    /// During a partition, both sides claim the address. A holder that reaches its peers gets a higher VRRP
+    /// priority, and so keeps the address when the partition heals.
     private boolean probePeers(List<String> witnesses) {
         List<String> peers = Stream.concat(desired.peers().stream(), witnesses.stream())
                 .distinct()
@@ -261,7 +282,10 @@ final class Keepalived {
                 conflictingMac);
     }
 
-    /// @param result curl's exit status and the server's status. curl's own words would quote the secret
+    /// Returns the user's message for a failed call of the cloud provider's hook. curl's own message is not used,
+    /// because that would quote the secret.
+    ///
+    /// @param result curl's exit status and the HTTP status
     private static String describeHookError(String[] result) {
         return "the hook is not accepted: "
                 + switch (result[0]) {
@@ -287,7 +311,8 @@ final class Keepalived {
         return matchesCommandLine(process, "bash", "watch.sh");
     }
 
-    /// A container or a machine may have a process with the same command line.
+    /// Returns whether a process in this PID namespace has `word` followed by the path of `file` on the command
+    /// line. The namespace matters, because a container or a local machine may run the same command.
     private boolean matchesCommandLine(ProcessHandle process, String word, String file) {
         try {
             return CommandLines.of(process).contains(word + "\0" + files.path(file) + "\0")
@@ -297,6 +322,7 @@ final class Keepalived {
         }
     }
 
+    /// Kills `watch.sh` and keepalived, and removes the moving address from this host's interfaces.
     private void kill() throws IOException {
         ProcessHandle.allProcesses()
                 .filter(process -> isWatcher(process) || matchesCommandLine(process, "--use-file", "vrrp.conf"))
@@ -309,7 +335,8 @@ final class Keepalived {
         }
     }
 
-    /// Hands the address over, and leaves nothing behind.
+    /// Drains and releases the address if held, stops keepalived, and deletes all of the address's files and
+    /// firewall rules. A failure is only logged.
     void remove() throws InterruptedException {
         var handover = new AddressHandover(desired.order());
         try {

@@ -15,16 +15,20 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// The directory through which the daemon, `watch.sh` and keepalived speak about one address.
+/// Reads and writes the directory through which the daemon, `watch.sh` and keepalived exchange the configuration
+/// and state of a moving address.
 record KeepalivedFiles(Path directory) {
     private static final long LOG_BYTES_MAX = 256 << 10;
 
-    /// What the next daemon goes on with.
+    /// The saved desired state of a moving address, from which the next daemon resumes.
     ///
-    /// @param boot names the running kernel and its network, because the directory may outlast them
-    /// @param peers the addresses to which the holder advertises
+    /// @param boot the identity of the running kernel and network namespace, because the directory may outlast
+    ///     both
+    /// @param peers the addresses to which the holder sends VRRP advertisements
+    /// @param hasRoutes whether the swarm has routes, which the node's proxy must serve
     record StoredOrder(String boot, AddressOrder order, List<String> peers, boolean hasRoutes) {}
 
+    /// Returns a string that identifies this boot and this process's network namespace.
     static String readBootIdentity() throws IOException {
         return PathIdentity.of(Path.of("/proc/self/ns/net"));
     }
@@ -33,7 +37,7 @@ record KeepalivedFiles(Path directory) {
         return directory.resolve(name);
     }
 
-    /// @return empty if it is of another boot, or unreadable
+    /// Reads the saved order. Returns empty if the file is unreadable or from another boot.
     Optional<StoredOrder> load() {
         try {
             StoredOrder stored = Codec.BINARY.read(Files.readAllBytes(path("order")), StoredOrder.class);
@@ -43,7 +47,10 @@ record KeepalivedFiles(Path directory) {
         }
     }
 
-    /// keepalived gets only a configuration that it has checked.
+    /// Saves an order, and writes the files for `watch.sh` and keepalived. A changed configuration is validated
+    /// with `keepalived --config-test` before a reload is requested.
+    ///
+    /// @param device the name of the interface for VRRP
     void store(StoredOrder stored, String device) throws IOException, InterruptedException {
         Files.createDirectories(
                 directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
@@ -87,7 +94,8 @@ record KeepalivedFiles(Path directory) {
         return address + (address.contains(":") ? "/128" : "/32");
     }
 
-    /// In a file, because everybody may read a command line.
+    /// Formats a hook's HTTP request as a curl configuration file. A file keeps the secrets off the command line,
+    /// which every user can read.
     private static String curlOptions(AddressOrder.Hook hook) {
         boolean hasBody = !hook.body().isEmpty() || !hook.method().equals("GET");
         return formatCurlOption("request", hook.method())
@@ -112,7 +120,8 @@ record KeepalivedFiles(Path directory) {
         }
     }
 
-    /// @return the empty text for a missing file
+    /// Returns the trimmed content of a file in the address's directory, or an empty string if the file is
+    /// missing.
     String read(String name) throws IOException {
         return Files.exists(path(name)) ? Files.readString(path(name)).strip() : "";
     }
@@ -121,11 +130,12 @@ record KeepalivedFiles(Path directory) {
         write(name, text.getBytes(StandardCharsets.UTF_8));
     }
 
+    /// Replaces a file in the address's directory atomically.
     private void write(String name, byte[] content) throws IOException {
         Files.move(Files.write(path("draft"), content), path(name), StandardCopyOption.ATOMIC_MOVE);
     }
 
-    /// The directory is in memory.
+    /// Empties keepalived's log if the file exceeds [#LOG_BYTES_MAX], because the directory is in memory.
     void limitLog() throws IOException {
         if (path("log").toFile().length() > LOG_BYTES_MAX) {
             Files.write(path("log"), new byte[0]);

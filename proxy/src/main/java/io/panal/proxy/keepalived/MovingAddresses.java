@@ -29,12 +29,13 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// This node's part in the swarm's moving addresses. Safe for concurrent use.
+/// Runs a keepalived for each moving address (floating IP) that this node may hold, and reports the state of these
+/// addresses and of the host's interfaces. Thread-safe.
 public final class MovingAddresses implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(MovingAddresses.class.getName());
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
-    /// Without an address, only the host's interfaces are watched.
+    /// The poll interval while this node has no moving address, and only the host's interfaces are watched.
     private static final Duration IDLE_INTERVAL = Duration.ofSeconds(3);
 
     private static final Duration CLEAR_TIMEOUT = Duration.ofSeconds(8);
@@ -44,7 +45,7 @@ public final class MovingAddresses implements AutoCloseable {
     private final Semaphore wakeUps = new Semaphore(0);
     private final Thread thread = LastingThreads.platform("addresses").unstarted(this::run);
 
-    /// Empty until a leader has spoken to this daemon.
+    /// The latest orders; empty until this daemon has received any from a leader.
     private volatile Optional<Orders> orders = Optional.empty();
 
     private volatile boolean isHostStopping;
@@ -53,12 +54,15 @@ public final class MovingAddresses implements AutoCloseable {
     private volatile Supplier<Surroundings> surroundings = () -> Surroundings.NONE;
     private volatile Runnable reportListener = () -> {};
 
-    /// What the last report was made from; only for the thread.
+    /// The host's IP addresses from which the last report was built. Only the background thread uses this field.
     private List<Routes.LinkAddress> lastHostAddresses = List.of();
 
+    /// The desired moving addresses of this node.
+    ///
+    /// @param hasRoutes whether the swarm has routes, which this node's proxy must serve
     private record Orders(List<AddressOrder> addresses, boolean hasRoutes) {}
 
-    /// Goes on with what an earlier daemon has left.
+    /// Adopts the keepalived processes that a previous daemon has left, and deletes the files from earlier boots.
     ///
     /// @param execRoot the daemon's exec-root
     public MovingAddresses(Path execRoot) throws IOException {
@@ -73,13 +77,17 @@ public final class MovingAddresses implements AutoCloseable {
                 }
             }
         }
-        // A greeting without interfaces would end this node's candidacy.
+        // If the session's first report listed no interfaces, the leader would drop this node as a candidate.
         try (Netlink route = Netlink.routeHere()) {
             report = new AddressReport(listInterfaceAddresses(route), List.of());
         }
     }
 
-    /// @param reportChanged called when [#report] has changed
+    /// Starts the background thread that applies orders and polls keepalived.
+    ///
+    /// @param leaderContact whether this node currently has a leader
+    /// @param currentSurroundings the source of the neighbouring nodes, which are pinged to detect a partition
+    /// @param reportChanged the callback to run when [#report] has changed
     public void start(BooleanSupplier leaderContact, Supplier<Surroundings> currentSurroundings, Runnable reportChanged) {
         surroundings = currentSurroundings;
         hasLeader = leaderContact;
@@ -87,7 +95,8 @@ public final class MovingAddresses implements AutoCloseable {
         thread.start();
     }
 
-    /// Does not wait. Call it only when the kernel and the proxy match the same orders.
+    /// Sets the moving addresses for which this node is a candidate, without blocking. Call this method only after
+    /// the kernel's network state and the proxy match the same orders.
     public void submitOrders(List<AddressOrder> addresses, boolean hasRoutes) {
         var next = Optional.of(new Orders(addresses, hasRoutes));
         if (!next.equals(orders)) {
@@ -96,7 +105,7 @@ public final class MovingAddresses implements AutoCloseable {
         }
     }
 
-    /// Gives all addresses up, and waits for that.
+    /// Releases all moving addresses, and waits up to 8 s until keepalived has stopped.
     public void clear() throws InterruptedException {
         submitOrders(List.of(), false);
         for (Deadline end = Deadline.after(CLEAR_TIMEOUT); !running.isEmpty() && !end.isOver(); ) {
@@ -104,12 +113,15 @@ public final class MovingAddresses implements AutoCloseable {
         }
     }
 
-    /// As [#clear], and later orders do not count.
+    /// Releases all moving addresses as [#clear] does, and ignores all later orders, because the host is shutting
+    /// down.
     public void clearForShutdown() throws InterruptedException {
         isHostStopping = true;
         clear();
     }
 
+    /// Returns the latest report for the leader: this host's interface addresses, and the state of each moving
+    /// address.
     public AddressReport report() {
         return report;
     }
@@ -132,6 +144,8 @@ public final class MovingAddresses implements AutoCloseable {
         }
     }
 
+    /// Removes each keepalived that fits no current order, and passes each order to an existing or a new
+    /// [Keepalived].
     private void applyOrders() throws IOException {
         Optional<Orders> currentOrders = orders;
         if (currentOrders.isEmpty()) {
@@ -157,6 +171,7 @@ public final class MovingAddresses implements AutoCloseable {
         }
     }
 
+    /// Reconciles each keepalived, and publishes a new report if anything has changed.
     private void reconcileAndReport(Netlink route) throws IOException, InterruptedException {
         List<Routes.LinkAddress> present = Routes.addresses(route).stream()
                 .filter(held -> !held.address().isLinkLocalAddress())
@@ -178,8 +193,10 @@ public final class MovingAddresses implements AutoCloseable {
         }
     }
 
-    /// The oldest of each family first, so that a temporary address does not become the source of VRRP. The kernel
-    /// lists those of IPv6 the other way round.
+    /// Returns this host's external addresses in CIDR notation, IPv4 before IPv6.
+    ///
+    /// In each family the oldest address comes first, so that a temporary address does not become the VRRP source.
+    /// The kernel lists IPv6 addresses newest first.
     private static List<String> listInterfaceAddresses(Netlink route) throws IOException {
         List<Cidr> all = HostAddresses.externalAddresses(route).stream()
                 .filter(held -> !held.address().isLoopbackAddress())
@@ -192,7 +209,7 @@ public final class MovingAddresses implements AutoCloseable {
                 .toList();
     }
 
-    /// keepalived goes on.
+    /// Stops the background thread. The keepalived processes keep running.
     @Override
     public void close() {
         thread.interrupt();

@@ -8,20 +8,23 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/// Runs the distribution's programs.
+/// Runs external programs of the Linux distribution, such as `keepalived` and `nft`.
 final class Programs {
     private static final String PATH = Objects.requireNonNullElse(System.getenv("PATH"), "") + ":/usr/sbin:/sbin";
 
     private Programs() {}
 
-    /// @throws IOException if the host lacks it, with a message for the user
+    /// Checks that an executable is on the search path.
+    ///
+    /// @throws IOException if the program is missing, with a message for the user
     static void require(String name) throws IOException {
         if (Stream.of(PATH.split(":")).noneMatch(directory -> Files.isExecutable(Path.of(directory, name)))) {
             throw new IOException("%1$s is missing: install it, on Debian with apt-get install %1$s".formatted(name));
         }
     }
 
-    /// Without systemd's variables, by which keepalived would speak for the daemon.
+    /// Returns a process builder with stderr merged into stdout, and with only `PATH` and the proxy settings as
+    /// environment variables. With systemd's variables, keepalived would notify systemd in the daemon's name.
     static ProcessBuilder builder(List<String> command) {
         var builder = new ProcessBuilder(command)
                 .redirectInput(Path.of("/dev/null").toFile())
@@ -31,7 +34,9 @@ final class Programs {
         return builder;
     }
 
-    /// @throws IOException with its output, if it fails
+    /// Runs a command to completion, and kills the process after 10 s.
+    ///
+    /// @throws IOException with the command's output, if the exit status is not zero
     static void run(String... command) throws IOException, InterruptedException {
         Process process = builder(Stream.concat(Stream.of("timeout", "-s", "KILL", "10"), Stream.of(command))
                         .toList())

@@ -37,7 +37,8 @@ import org.shredzone.acme4j.Session;
 import org.shredzone.acme4j.connector.NetworkSettings;
 import org.shredzone.acme4j.provider.GenericAcmeProvider;
 
-/// Against Pebble, which accepts every challenge here; `HttpsIT` has real ones.
+/// Tests the ACME client against Pebble, which accepts every challenge here. `HttpsIT` covers real challenge
+/// validation.
 @RequiresRoot
 class AcmeClientTest {
     private static final String HOST = "shop.example.com";

@@ -46,8 +46,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.xbill.DNS.Name;
 import tools.jackson.databind.JsonNode;
 
-/// The leader's jobs against real Knot and Pebble, which asks Knot and requires an external account. Cloudflare's
-/// API is a stand-in that writes into Knot.
+/// Tests the leader's ACME DNS-01 jobs against a real Knot DNS server and Pebble. Pebble queries Knot, and
+/// requires external account binding. Cloudflare's API is a fake that writes to Knot.
 @Timeout(120)
 @RequiresRoot
 class DnsChallengesTest implements CertificateIssuer.Log {
@@ -175,7 +175,9 @@ class DnsChallengesTest implements CertificateIssuer.Log {
                 Optional.empty()));
     }
 
-    /// The issuer of the new certificate, or why there is none.
+    /// Orders a certificate for the host, and asserts that the challenge's TXT records were removed.
+    ///
+    /// @return the new certificate's issuer, or the reason for the failure
     private String obtain(String host) throws Exception {
         Certificate present = view.certificates().find(new Id<>(host)).orElse(Certificate.forHost(host));
         new AcmeJobs(view, this)

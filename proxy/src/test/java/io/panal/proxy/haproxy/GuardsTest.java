@@ -40,7 +40,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tests guards and other rules, from labels to the responses of real HAProxy.
+/// Tests route guards (IP allow lists, passwords, forward auth, rate limits) and other route rules, from the
+/// labels to the responses of a real HAProxy.
 @ParameterizedClass(name = "HAProxy {0}")
 @ValueSource(strings = {"of this host", "3.0"})
 @Timeout(value = 90, threadMode = Timeout.ThreadMode.SAME_THREAD)
@@ -70,7 +71,7 @@ class GuardsTest extends HaproxyHarness {
         application.destroyForcibly();
     }
 
-    /// Head and body.
+    /// Runs curl against the local HAProxy, and returns the response's headers and body.
     private static String curl(String words) throws IOException {
         return run(
                 "curl -sik --cacert /dev/null -m 30 --path-as-is --resolve a.test:443:127.0.0.1 --resolve www.a.test:443:127.0.0.1 --resolve a.test:80:127.0.0.1 "
@@ -136,7 +137,8 @@ class GuardsTest extends HaproxyHarness {
         assertThat(statusPerProtocol(wrong)).containsOnly(refusal);
     }
 
-    /// Traefik 3.7.1 gives a listed origin the same headers, but `Vary` only on demand.
+    /// Verifies that the proxy responds to a CORS preflight before authentication, without forwarding the request.
+    /// Traefik 3.7.1 sends the same headers for a listed origin, but `Vary` only if configured.
     @Test
     void aCorsPreflightNeedsNoPasswordAndNeverReachesTheApplication() throws Exception {
         Map<String, String> labels = new TreeMap<>(Map.of("traefik.enable", "true"));
@@ -417,7 +419,8 @@ class GuardsTest extends HaproxyHarness {
                 .containsIgnoringCase("set-cookie: seen=1");
     }
 
-    /// On a busy host the daemon answers late.
+    /// Verifies that a request for a sleeping service keeps waiting while the daemon is unresponsive. On a busy
+    /// host, the daemon responds late.
     @Test
     void aRequestThatWakesAServiceSurvivesASlowDaemon() throws Exception {
         counted = Optional.of(new NetworkOrders.RequestCounting(true));
@@ -524,7 +527,7 @@ class GuardsTest extends HaproxyHarness {
 
         counter.traffic().read(log);
 
-        // HAProxy 3.0 logs it like a request that has no answer.
+        // HAProxy 3.0 logs an aborted upload like a request without a response.
         assertThat(counter.traffic().takeReport().isEmpty()).isEqualTo(program.contains("version 2.6"));
     }
 

@@ -29,8 +29,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
 
-/// Runs a real HAProxy for each test, with the routes that labels give, without a swarm. The tests' thread has a
-/// network namespace of its own, in which clients have the addresses of the loopback interface.
+/// Runs a real HAProxy for each test, with routes defined by labels and without a swarm. The test thread has a
+/// private network namespace, in which clients use the addresses of the loopback interface.
 abstract class HaproxyHarness {
     private static final int CLONE_NEWNET = 0x40000000;
 
@@ -103,9 +103,11 @@ abstract class HaproxyHarness {
         assertThat(messages).doesNotContain("Lua", "FD limit");
     }
 
-    /// The auth service `login` listens on port 8080, and not on 1.
+    /// Configures HAProxy with routes for the services, plus the auth service `login`, which listens on port 8080
+    /// and not on port 1.
     ///
-    /// @param services the routes of each, then its other labels without their prefix, with `|` between them
+    /// @param services a string for each service: the routes, then the other labels without the `io.panal.https.`
+    ///     prefix, separated by `|`
     void serve(String... services) throws Exception {
         List<ServiceSpec> specs = new ArrayList<>(List.of(spec("login", Map.of())));
         for (String service : services) {

@@ -18,7 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Sends the same requests to one application through real Traefik and through a route, with `compare.js`.
+/// Compares Panal's routes with a real Traefik: `compare.js` sends the same requests to an application through
+/// both proxies.
 @ParameterizedClass(name = "HAProxy {0}")
 @ValueSource(strings = {"of this host", "3.0"})
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SAME_THREAD)
@@ -29,7 +30,10 @@ class TraefikComparisonTest extends HaproxyHarness {
 
     private static Process traefik;
 
-    /// A pattern for lines of `compare.js`, and the first cell of the manual's row that describes them.
+    /// A documented difference between Panal's proxy and Traefik.
+    ///
+    /// @param row the first cell of the manual's table row that describes the difference
+    /// @param pattern a regex for the matching output lines of `compare.js`
     private record KnownDifference(String row, String pattern) {}
 
     @BeforeAll
@@ -53,7 +57,11 @@ class TraefikComparisonTest extends HaproxyHarness {
         traefik.destroyForcibly();
     }
 
-    /// A client of NTLM reuses connections to tasks as all clients of a busy node do, and needs no load for that.
+    /// Verifies that the proxy retries a GET or HEAD when a task closes a reused connection, but only if the
+    /// service has a single task.
+    ///
+    /// An NTLM header forces the reuse of backend connections without load; on a busy node, connections are reused
+    /// for all clients.
     @ParameterizedTest(name = "{0} to {1}")
     @CsvSource({
         "GET, 127.0.0.1, true",

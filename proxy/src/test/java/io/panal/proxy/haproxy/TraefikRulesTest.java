@@ -31,7 +31,9 @@ class TraefikRulesTest extends HaproxyHarness {
 
     private static Process application;
 
-    /// A service with one router, and the options of its only middleware.
+    /// Describes a test service with one Traefik router.
+    ///
+    /// @param middleware the options of the router's only middleware
     private record Service(int port, String rule, boolean hasTls, List<String> middleware) {
         Service(int port, String rule, String... middleware) {
             this(port, rule, true, List.of(middleware));
@@ -91,7 +93,8 @@ class TraefikRulesTest extends HaproxyHarness {
         serve(List.of(services).stream().map(Service::toSpec).toList());
     }
 
-    /// Returns one line for each URL: the application's response, or else the status.
+    /// Requests URLs through the proxy at `address` with curl, and returns one line for each URL: the
+    /// application's response, or else the HTTP status.
     private static List<String> request(String address, String curlArguments) throws IOException {
         return run("curl -skf --cacert /dev/null -m 30 --path-as-is -w '=%%{http_code}\\n' --connect-to ::%s %s"
                         .formatted(address, curlArguments))

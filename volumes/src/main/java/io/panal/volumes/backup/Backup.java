@@ -7,10 +7,11 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// One snapshot in a repository.
+/// The metadata of a snapshot in a restic repository.
 ///
-/// @param id restic's id, 64 hexadecimal digits
-/// @param tags `name=value`
+/// @param id restic's snapshot ID, 64 hexadecimal digits
+/// @param host the name of the host that made the snapshot
+/// @param tags the snapshot's tags, mostly as `name=value`
 public record Backup(String id, Instant time, String host, List<String> tags) {
     static final String METHOD_TAG = "method=";
     static final String BYTES_TAG = "bytes=";
@@ -25,31 +26,36 @@ public record Backup(String id, Instant time, String host, List<String> tags) {
         tags = List.copyOf(tags);
     }
 
-    /// The id as restic shows it.
+    /// Returns the first eight digits of the snapshot's ID, as restic prints them.
     public String shortId() {
         return "%.8s".formatted(id);
     }
 
-    /// How it was made consistent: `dump`, `pause`, `snapshot` or `live`.
+    /// Returns how the backup was made consistent: `dump`, `pause`, `snapshot` or `live`; empty without such a
+    /// tag.
     public String method() {
         return tagValue(METHOD_TAG).orElse("");
     }
 
-    /// The size of its files, with their holes. It is in a tag, because restic 0.14 does not store it.
+    /// Returns the apparent size of the snapshot's files, including the holes of sparse files, or empty if
+    /// unknown. The size comes from a tag, because restic 0.14 stores none.
     public Optional<Long> sizeBytes() {
         return tagValue(BYTES_TAG).filter(text -> text.matches("\\d{1,18}")).map(Long::valueOf);
     }
 
-    /// See [io.panal.core.volume.Repositories#author]; empty if the snapshot names none.
+    /// Returns the identity of the swarm that made the snapshot (see [io.panal.core.volume.Repositories#author]),
+    /// or an empty string without such a tag.
     public String author() {
         return tagValue(AUTHOR_TAG).orElse("");
     }
 
-    /// The other volumes that were saved at the same moment.
+    /// Returns the names of the other volumes that were saved at the same moment as this snapshot.
     public List<String> companions() {
         return tagValues(COMPANION_TAG).toList();
     }
 
+    /// Returns whether both snapshots come from the same backup run. Returns false if the tag of the run is
+    /// missing.
     public boolean isFromSameRun(Backup other) {
         return tagValue(RUN_TAG).isPresent() && tagValue(RUN_TAG).equals(other.tagValue(RUN_TAG));
     }
@@ -62,8 +68,10 @@ public record Backup(String id, Instant time, String host, List<String> tags) {
         return tags.stream().filter(tag -> tag.startsWith(prefix)).map(tag -> tag.substring(prefix.length()));
     }
 
-    /// @param requested at least eight digits of an id
-    /// @return empty also if several begin so
+    /// Finds the only snapshot whose ID starts with a prefix.
+    ///
+    /// @param requested the first eight or more digits of an ID
+    /// @return empty if no snapshot or several snapshots match
     public static Optional<Backup> findByIdPrefix(List<Backup> backups, String requested) {
         List<Backup> found = backups.stream()
                 .filter(backup -> requested.length() >= 8 && backup.id().startsWith(requested))
@@ -71,7 +79,7 @@ public record Backup(String id, Instant time, String host, List<String> tags) {
         return found.size() == 1 ? Optional.of(found.getFirst()) : Optional.empty();
     }
 
-    /// The newest, unless they come from several swarms.
+    /// Returns the newest snapshot, or empty if there is none or the snapshots come from several swarms.
     public static Optional<Backup> newest(List<Backup> backups) {
         return backups.stream()
                                 .map(Backup::author)

@@ -5,16 +5,18 @@ import static java.lang.System.Logger.Level.WARNING;
 import java.io.IOException;
 import java.util.Map;
 
-/// A backup that has succeeded.
+/// The result of a successful backup.
 ///
-/// @param notice what failed afterwards; empty if nothing
-/// @param sizeBytes the size of a volume's files; 0 for the state
+/// @param snapshot restic's snapshot ID
+/// @param notice a message about a step that failed after the backup; empty if none failed
+/// @param sizeBytes the size of a volume's files; 0 for the swarm's state
 public record BackupResult(String snapshot, String notice, long sizeBytes) {
     private static final System.Logger LOG = System.getLogger(BackupResult.class.getName());
 
-    /// Deletes the swarm's older snapshots. If that fails, the new one is good nevertheless.
+    /// Deletes the swarm's older snapshots by the retention rules. A failure only adds a notice to the returned
+    /// result, because the new snapshot is valid anyway.
     ///
-    /// @param tags that all of them have, separated by commas
+    /// @param tags the comma-separated tags that all affected snapshots have
     BackupResult applyRetention(Restic restic, String tags, Map<String, Integer> keep) throws InterruptedException {
         try {
             restic.applyRetention(tags, keep);
@@ -27,6 +29,7 @@ public record BackupResult(String snapshot, String notice, long sizeBytes) {
         }
     }
 
+    /// Returns a copy with a message appended to the notice.
     public BackupResult withNotice(String message) {
         return new BackupResult(snapshot, notice.isEmpty() ? message : notice + "; " + message, sizeBytes);
     }

@@ -7,22 +7,26 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/// Runs services on data that is no volume yet. They reach each other as in the swarm, and nothing else.
+/// Runs trials: temporary containers of services on restored data that is not installed as a volume yet. The
+/// containers reach each other as in the swarm, and nothing else.
 public interface BackupTrials {
-    /// @param services all that may be started
+    /// Opens an isolated trial, without starting any container.
+    ///
+    /// @param services all services that may be started in the trial
     OpenTrial open(List<Assignment> services) throws IOException;
 
-    /// Closing removes the containers with all that they have written elsewhere.
+    /// A trial in progress. Closing the trial removes the containers, with all data that was written outside the
+    /// mounted directories.
     interface OpenTrial extends Closeable {
-        /// Creates and starts a service's container.
+        /// Creates and starts a service's container in the trial.
         ///
-        /// @param data the directories to mount, by the names of the volumes that they stand for
-        /// @return its id
+        /// @param data the directories to mount in place of volumes, by volume name
+        /// @return the container's ID
         String start(Assignment service, Map<String, Path> data) throws IOException, InterruptedException;
 
-        /// Stops them as their services would be stopped.
+        /// Stops the trial's containers gracefully, as the tasks of their services would be stopped.
         ///
-        /// @return the targets of other volumes in which they have left files
+        /// @return the mount targets of other volumes in which the containers have left files
         List<String> stop() throws IOException;
     }
 }

@@ -14,9 +14,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Where backups are kept, and how to get in: the lines `KEY=VALUE` of a secret.
+/// The location and the credentials of a restic repository, parsed from the `KEY=VALUE` lines of a secret or a
+/// file.
 public final class Repository {
-    /// The file for the complaints of ssh, because restic often ends before it has passed them on.
+    /// The name of the file that receives ssh's error messages, because restic often exits before passing these
+    /// messages on.
     static final String SSH_LOG = "ssh.log";
 
     private static final String LOCATION = Repositories.LOCATION;
@@ -30,6 +32,7 @@ public final class Repository {
     private static final Pattern SHORT_SFTP = Pattern.compile("sftp:([^/:]+):(.+)");
     private static final Pattern PUBLIC_KEY = Pattern.compile("(?:^|\\s)((?:ssh|ecdsa)-\\S+ [A-Za-z0-9+/=]+)");
 
+    /// The source of the settings, as error messages name it: `secret backups`, or `the file`.
     private final String origin;
     private final Map<String, String> values;
 
@@ -38,18 +41,22 @@ public final class Repository {
         this.values = values;
     }
 
-    /// @throws IOException if its text is wrong
+    /// Parses the repository settings in a swarm secret.
+    ///
+    /// @throws IOException if the settings are invalid
     public static Repository of(Secret secret) throws IOException {
         return fromBase64("secret " + secret.spec().name(), secret.spec().data());
     }
 
-    /// As [#of(String, String)], for a text in base 64.
+    /// Parses repository settings from Base64-encoded text, as [#of(String, String)] does for plain text.
     public static Repository fromBase64(String origin, String base64) throws IOException {
         return of(origin, new String(Base64.getDecoder().decode(base64), StandardCharsets.UTF_8));
     }
 
-    /// @param origin where the text is from, for messages: `secret backups`, or `the file`
-    /// @throws IOException if the text is wrong; the message repeats nothing of it
+    /// Parses and validates repository settings from `KEY=VALUE` lines. Ignores blank lines and `#` comments.
+    ///
+    /// @param origin the source of the text, for messages: `secret backups`, or `the file`
+    /// @throws IOException if the settings are invalid; the message quotes no value
     public static Repository of(String origin, String text) throws IOException {
         Map<String, String> values = new TreeMap<>();
         int number = 0;
@@ -105,7 +112,7 @@ public final class Repository {
         return values.getOrDefault(key, "");
     }
 
-    /// One of those that are derived from this one; see [Repositories].
+    /// Returns the repository at a path below this repository, with a derived password; see [Repositories].
     public Repository derive(String path) throws IOException {
         return of(
                 origin,
@@ -116,36 +123,37 @@ public final class Repository {
                         path));
     }
 
-    /// The repository beside this one that a further swarm gets.
+    /// Returns the sibling repository `LOCATION+NUMBER`, which an additional swarm uses.
     ///
-    /// @param number the repository's number, from 1, which is this one
+    /// @param number the repository's number from 1, where 1 is this repository
     Repository withNumber(int number) {
         Map<String, String> other = new TreeMap<>(values);
         other.put(LOCATION, value(LOCATION) + (number == 1 ? "" : "+" + number));
         return new Repository(origin, other);
     }
 
-    /// Whether a node that has a derived password could find this one by trying.
+    /// Returns whether the password has fewer than 20 characters, so that a node with a derived password could
+    /// find this password by brute force.
     public boolean hasWeakPassword() {
         return value(PASSWORD).length() < 20;
     }
 
-    /// Whether it is a directory of the node that runs restic.
+    /// Returns whether the repository is a local directory on the node that runs restic.
     public boolean isDirectory() {
         return value(LOCATION).startsWith("/");
     }
 
-    /// The variables that restic reads.
+    /// Returns the environment variables for restic: all settings except the SSH keys and the CA certificate.
     Map<String, String> environment() {
         Map<String, String> variables = new TreeMap<>(values);
         variables.keySet().removeAll(List.of(PRIVATE_KEY, HOST_KEY, CERTIFICATE));
         return variables;
     }
 
-    /// Writes the files that restic and ssh need.
+    /// Writes the SSH configuration and keys, or the CA certificate, that restic needs for this repository.
     ///
     /// @param directory a directory that only root can read
-    /// @return restic's options
+    /// @return the options that make restic use the files
     List<String> writeCredentialFiles(Path directory) throws IOException {
         Matcher sftp = SFTP.matcher(value(LOCATION));
         if (sftp.matches()) {
@@ -196,16 +204,16 @@ public final class Repository {
         }
     }
 
-    /// A temporary file has the mode 0600, which ssh demands.
+    /// Writes text to a new temporary file, which has the mode 0600 that ssh demands, and returns the path.
     private static Path writePrivateFile(Path directory, String content) throws IOException {
         return Files.writeString(Files.createTempFile(directory, "", ""), content);
     }
 
-    /// Removes the secrets from what a program or a server has said.
+    /// Replaces the repository's password and AWS secrets with `***` in the output of a program or a server.
     String redactSecrets(String output) {
         String clean = output;
         for (String key : List.of(PASSWORD, "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN")) {
-            // Hiding a very short one would show it, by the gaps in known words.
+            // Redacting a very short secret would reveal the secret, by the gaps in known words.
             clean = value(key).length() < 6 ? clean : clean.replace(value(key), "***");
         }
         return clean;

@@ -6,25 +6,28 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/// The repositories of one volume, or of the state: `PATH`, `PATH+2` and so on, one for each swarm that has
-/// written there. So a restore drill in a second swarm changes nothing of the first.
+/// Searches the numbered restic repositories of a volume or of the swarm's state: `PATH`, `PATH+2` and so on, a
+/// separate repository for each swarm that has written there. So a restore drill in a second swarm changes no
+/// backup of the first swarm.
 ///
-/// A series has numbers because restic cannot list a directory of repositories.
+/// The repositories are numbered because restic cannot list a directory of repositories.
 ///
-/// @param first the volume's first repository, derived from the user's file
+/// @param first the first repository, derived from the user's file
 public record RepositorySeries(Repository first, Restic.Setup setup) {
-    /// A user may have deleted the repositories of earlier drills.
+    /// The number of missing repositories in a row that ends a search. Gaps occur when a user has deleted the
+    /// repositories of earlier restore drills.
     private static final int GAP_MAX = 3;
 
-    /// A server that has every repository must not keep a node asking for ever.
+    /// Limits the repository numbers that are tried, so that a server that claims to have every repository cannot
+    /// keep a node searching for ever.
     private static final int NUMBER_MAX = 50;
 
-    /// A snapshot and where it is.
+    /// A snapshot together with the repository that contains the snapshot.
     record LocatedBackup(Repository repository, Backup backup) {}
 
-    /// The snapshots with a tag, oldest first.
+    /// Returns the snapshots with a tag from all repositories of the series, oldest first.
     ///
-    /// @throws IOException also if none of the repositories exists
+    /// @throws IOException if restic fails, or none of the repositories exists
     public List<Backup> list(String tag) throws IOException, InterruptedException {
         return locateAll(tag).stream().map(LocatedBackup::backup).toList();
     }
@@ -63,8 +66,10 @@ public record RepositorySeries(Repository first, Restic.Setup setup) {
         }
     }
 
-    /// Opens the repository that has this swarm's snapshots, or else the first that has no other swarm's; creates it
-    /// if need be.
+    /// Opens the repository that has this swarm's snapshots, or else the first repository without another swarm's
+    /// snapshots, which is created if missing.
+    ///
+    /// @param author the identity of this swarm
     Restic openForWriting(String tag, String author) throws IOException, InterruptedException {
         Optional<Repository> free = Optional.empty();
         for (int number = 1, gap = 0; gap < GAP_MAX && number <= NUMBER_MAX; number++) {

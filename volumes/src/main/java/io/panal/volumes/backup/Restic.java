@@ -25,22 +25,26 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
-/// Uses one repository through restic 0.14 or later. Each failure is a sentence for the user; an interrupt cancels.
+/// Runs commands of restic 0.14 or later on a single repository. Each failure has a message for the user, and a
+/// thread interrupt cancels a command.
 public final class Restic implements Closeable {
-    /// What a restore leaves free on a node's disk.
+    /// The disk space that a restore must leave free on a node.
     static final long RESERVE_BYTES = 64 << 20;
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
     private static final Duration RETRY_DELAY = Duration.ofSeconds(3);
     private static final Duration STALL_TIMEOUT = Duration.ofMinutes(15);
 
-    /// Parsed JSON can take this many times as much memory as its text.
+    /// The bytes of memory to reserve for each byte of restic's JSON output, because parsed JSON is much larger
+    /// than the text.
     private static final int JSON_EXPANSION = 20;
-    /// A file is collected in pieces, and then joined.
+    /// The bytes of memory to reserve for each byte of a dumped file, which is collected in chunks and then
+    /// joined.
     private static final int FILE_EXPANSION = 2;
 
     private static final int EXIT_INCOMPLETE_SNAPSHOT = 3;
     private static final int EXIT_NOT_INSTALLED = 127;
+    /// Matches a restic lock that Panal has created, by the host name from [#lockHost].
     private static final Pattern PANALS_LOCK = Pattern.compile("\"hostname\": ?\"panal-[0-9a-f-]{36}-\\d+\"");
     private static final String RENAME_HOST = "hostname $0 && exec \"$@\"";
     private static final Pattern SNAPSHOT_ID_FIELD = Pattern.compile("\"snapshot_id\":\"([0-9a-f]{8,64})");
@@ -50,28 +54,34 @@ public final class Restic implements Closeable {
     private final Path directory;
     private final List<String> options;
 
+    /// The node's settings for running restic.
+    ///
     /// @param program restic's name or path
     /// @param secrets a directory in memory, for files with keys
-    /// @param responseTimeout how long a repository may fail to answer
-    /// @param lockWait how long to wait for the lock of another restic
+    /// @param responseTimeout the time for which a repository may fail to respond
+    /// @param lockWait the time to wait for the lock of another restic
     public record Setup(String program, Path secrets, Duration responseTimeout, Duration lockWait) {
+        /// Returns the daemon's default settings: a response timeout of 45 s, and a wait of 15 s for a lock.
+        ///
         /// @param execRoot the daemon's directory in memory
         public static Setup standard(Path execRoot) {
             return new Setup("restic", execRoot.resolve("backups"), Duration.ofSeconds(45), Duration.ofSeconds(15));
         }
 
-        /// Deletes the keys that a killed daemon has left.
+        /// Deletes the temporary key files that a killed daemon has left.
         public void clear() throws IOException {
             FileTrees.delete(secrets);
         }
     }
 
-    /// Writes the data of a backup.
+    /// Produces the data of a backup that is streamed to restic's stdin.
     @FunctionalInterface
     public interface Content {
+        /// Writes the complete data to the stream. May be called again if the backup is retried.
         void writeTo(OutputStream to) throws IOException;
     }
 
+    /// Signals a failed restic command, with the classified cause and a message for the user.
     private final class ResticException extends IOException {
         private static final long serialVersionUID = 1L;
         private final ResticFailure kind;
@@ -82,6 +92,8 @@ public final class Restic implements Closeable {
         }
     }
 
+    /// Prepares to run restic on a repository, by writing the credential files to a temporary directory that
+    /// [#close] deletes. Does not contact the repository.
     public Restic(Repository repository, Setup setup) throws IOException {
         this.repository = repository;
         this.setup = setup;
@@ -94,6 +106,8 @@ public final class Restic implements Closeable {
         }
     }
 
+    /// Returns the line of restic's stderr that shows the cause, redacted and in parentheses, to append to a
+    /// message.
     private String quoteErrorLine(String stderr) {
         ResticFailure kind = ResticFailure.classify(stderr);
         return stderr.lines()
@@ -103,8 +117,10 @@ public final class Restic implements Closeable {
                 .orElse("");
     }
 
-    /// Creates the repository unless it exists, and checks the password. Two `restic init` at once both succeed, and
-    /// then nobody can open it: so only one node may work on a repository.
+    /// Creates the repository if missing, and checks the password.
+    ///
+    /// Two concurrent runs of `restic init` both succeed, and leave a repository that cannot be opened. So only a
+    /// single node may work on a repository.
     void create() throws IOException, InterruptedException {
         for (int attempt = 1; !exists(); attempt++) {
             try {
@@ -119,7 +135,7 @@ public final class Restic implements Closeable {
         }
     }
 
-    /// As [#list]; empty if the repository does not exist.
+    /// Returns the snapshots with a tag as [#list] does, or empty if the repository does not exist.
     Optional<List<Backup>> listIfPresent(String tag) throws IOException, InterruptedException {
         try {
             return Optional.of(list(tag));
@@ -131,7 +147,7 @@ public final class Restic implements Closeable {
         }
     }
 
-    /// Deletes snapshots, and then their data.
+    /// Deletes snapshots from the repository, and prunes the unused data.
     void forget(List<Backup> backups) throws IOException, InterruptedException {
         if (!backups.isEmpty()) {
             String _ = retryIfLocked(() -> runMonitored(Stream.concat(
@@ -152,6 +168,8 @@ public final class Restic implements Closeable {
         }
     }
 
+    /// Reads the repository's configuration to check the connection, and retries network errors until the response
+    /// timeout.
     private void awaitResponse() throws IOException, InterruptedException {
         Deadline deadline = Deadline.after(setup.responseTimeout());
         while (true) {
@@ -168,7 +186,8 @@ public final class Restic implements Closeable {
         }
     }
 
-    /// The snapshots with a tag, oldest first. Reading takes no lock, so that of a dead node is no obstacle.
+    /// Returns the snapshots with a tag, oldest first. Takes no lock, so the stale lock of a dead node is no
+    /// obstacle.
     List<Backup> list(String tag) throws IOException, InterruptedException {
         String response = runMonitored(List.of("snapshots", "--json", "--no-lock", "--tag", tag));
         return Codec.JSON
@@ -183,13 +202,13 @@ public final class Restic implements Closeable {
                 .toList();
     }
 
-    /// Stores a file or a directory under its own name, so that an empty directory, its owner and its mode
-    /// count too.
+    /// Backs up a file or a directory under its own name, so that even an empty directory is saved with owner and
+    /// mode.
     ///
-    /// Reads all files each time, because a write through `mmap` may leave a file's times as they were.
+    /// Reads all files each time, because a write through `mmap` may leave a file's timestamps unchanged.
     ///
-    /// @param isLive whether files may vanish meanwhile
-    /// @return the snapshot's whole id, of which restic 0.14 prints only the beginning
+    /// @param isLive whether files may be deleted during the backup
+    /// @return the snapshot's full ID, of which restic 0.14 prints only a prefix
     String save(Path source, List<String> tags, boolean isLive) throws IOException, InterruptedException {
         String printed = runBackup(source, tags, isLive);
         return printed.length() > 8
@@ -199,6 +218,8 @@ public final class Restic implements Closeable {
                         .orElse(printed);
     }
 
+    /// Runs `restic backup`, and returns the printed snapshot ID. Deletes an incomplete snapshot and fails, unless
+    /// only files of a live volume have vanished.
     private String runBackup(Path source, List<String> tags, boolean isLive) throws IOException, InterruptedException {
         List<String> arguments = backupArguments(tags, "--force", String.valueOf(source.getFileName()));
         return retryIfLocked(() -> {
@@ -218,9 +239,10 @@ public final class Restic implements Closeable {
         });
     }
 
-    /// Stores data that must not touch this node's disk as a file.
+    /// Backs up streamed data as a file with the given name, so that the data never touches this node's disk.
     ///
-    /// @param content may be called again
+    /// @param content the producer of the data, which is called again for a retry
+    /// @return the snapshot ID that restic printed
     String save(String name, Content content, List<String> tags) throws IOException, InterruptedException {
         return retryIfLocked(() -> {
             try (ResticProcess restic = start(backupArguments(tags, "--stdin", "--stdin-filename", name), directory)) {
@@ -246,9 +268,10 @@ public final class Restic implements Closeable {
         return id.group(1);
     }
 
-    /// Deletes the snapshots with a tag that no rule keeps, whichever node has made them, and then their data.
+    /// Deletes the snapshots with a tag that no retention rule keeps, regardless of the node that made them, and
+    /// prunes the unused data.
     ///
-    /// @param rules such as `daily` and 7; none keeps all
+    /// @param rules the number of snapshots to keep for each period, such as `daily` and 7; empty keeps all
     void applyRetention(String tag, Map<String, Integer> rules) throws IOException, InterruptedException {
         if (rules.isEmpty()) {
             return;
@@ -258,9 +281,9 @@ public final class Restic implements Closeable {
         String _ = retryIfLocked(() -> runMonitored(arguments));
     }
 
-    /// Writes a snapshot's file or directory into a directory, and reads it again to compare it.
+    /// Restores a snapshot's file or directory into `target`, and verifies the written data.
     ///
-    /// @param progress receives the number of bytes that are written
+    /// @param progress the callback for the number of bytes written so far
     void restore(Backup backup, Path target, LongConsumer progress) throws IOException, InterruptedException {
         List<String> arguments = new ArrayList<>(
                 List.of("restore", backup.id(), "--no-lock", "--verify", "--target", target.toString()));
@@ -289,7 +312,9 @@ public final class Restic implements Closeable {
         }
     }
 
-    /// Leaves programs alone, because a write removes their capabilities. A file system without holes is no
+    /// Makes the restored files above 1 MiB sparse with `fallocate -d`, and keeps their timestamps.
+    ///
+    /// Skips executables, because a write removes file capabilities. A file system without sparse files is no
     /// failure.
     private void digHoles(Path tree) throws IOException, InterruptedException {
         String script =
@@ -311,11 +336,13 @@ public final class Restic implements Closeable {
         }
     }
 
+    /// A restic command that can be retried if the repository is locked.
     private interface Attempt {
+        /// Runs the command once, and returns the output or the snapshot ID.
         String run() throws IOException, InterruptedException;
     }
 
-    /// Repeats what a lock prevents.
+    /// Runs a command, and retries up to twice after removing stale locks if the repository is locked.
     private String retryIfLocked(Attempt attempt) throws IOException, InterruptedException {
         for (int failures = 0; ; failures++) {
             try {
@@ -330,9 +357,11 @@ public final class Restic implements Closeable {
         }
     }
 
-    /// `restic unlock` removes a lock of its [#lockHost] whose process is gone, and any lock that nobody has renewed
-    /// for 30 minutes. A stranger's restic may only be suspended, so all locks must be Panal's.
-    /// Only one swarm writes to a repository.
+    /// Runs `restic unlock` if all locks in the repository are Panal's.
+    ///
+    /// That command removes a lock of the same [#lockHost] whose process is gone, and any lock that was not
+    /// renewed for 30 minutes. A restic that Panal did not start may only be suspended, and must keep its lock.
+    /// Only a single swarm writes to a repository.
     private void removeStaleLocks() throws IOException, InterruptedException {
         for (String id :
                 runMonitored(List.of("list", "locks", "--no-lock")).lines().toList()) {
@@ -345,8 +374,8 @@ public final class Restic implements Closeable {
         String _ = runMonitored(List.of("unlock"));
     }
 
-    /// The host name that restic sees. It stands for this table of processes, which a real host name does not:
-    /// `findings/restic-unlock-removes-a-living-lock.sh`.
+    /// Returns the host name that restic sees and writes into locks. The name identifies this boot and PID
+    /// namespace, which a real host name does not: `findings/restic-unlock-removes-a-living-lock.sh`.
     private static String lockHost() throws IOException {
         return "panal-%s-%s"
                 .formatted(readKernelSysctl("random/boot_id"), Files.getAttribute(Path.of("/proc/self/ns/pid"), "unix:ino"));
@@ -368,6 +397,7 @@ public final class Restic implements Closeable {
         }
     }
 
+    /// Runs a restic command for as long as there is progress, and returns stdout.
     private String runMonitored(List<String> arguments) throws IOException, InterruptedException {
         try (ResticProcess restic = start(arguments, directory)) {
             awaitExit(restic);
@@ -379,7 +409,10 @@ public final class Restic implements Closeable {
         awaitExit(restic, _ -> {});
     }
 
-    /// Waits as long as restic moves data. While it does not, a second restic asks whether the repository answers.
+    /// Waits for restic to exit, as long as the process transfers data. While restic is idle, a second restic
+    /// checks that the repository responds.
+    ///
+    /// @param progress the callback for the number of bytes written so far
     private void awaitExit(ResticProcess restic, LongConsumer progress) throws IOException, InterruptedException {
         Duration quiet = setup.responseTimeout().dividedBy(3);
         var stuck = new StallDeadline(STALL_TIMEOUT, () -> restic.transferredBytes() >> 18);

@@ -3,7 +3,8 @@ package io.panal.volumes.backup;
 import java.util.Arrays;
 import java.util.regex.Pattern;
 
-/// Why restic fails. Version 0.14 ends with status 1 for everything, so only its words tell; the first match counts.
+/// Classifies a failure of restic by patterns in stderr, because version 0.14 exits with status 1 for every error.
+/// The first matching constant wins.
 enum ResticFailure {
     WRONG_PASSWORD("wrong password or no key found", "does not accept the password: correct RESTIC_PASSWORD"),
     TWO_KEYS(
@@ -46,12 +47,13 @@ enum ResticFailure {
                 .orElseThrow();
     }
 
-    /// Whether it is pointless to let restic repeat its request, which it would do for 15 minutes.
+    /// Returns whether retries cannot fix this failure, so that restic should be stopped instead of retrying for
+    /// 15 minutes.
     boolean isPermanent() {
         return this == DENIED || this == UNTRUSTED || this == FULL || this == MISSING;
     }
 
-    /// Continues "the repository ...".
+    /// Returns the cause and the remedy for the user, as the rest of a sentence that begins with "the repository".
     String explanation() {
         return explanation;
     }

@@ -26,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.regex.Pattern;
 
-/// One run of restic. The kernel kills it when the daemon dies.
+/// Runs a restic process, and collects stdout and stderr. The kernel kills the process when the daemon dies.
 final class ResticProcess implements AutoCloseable {
     private static final int ERROR_LINES_MAX = 20;
     private static final int KEPT_LINE_CHARS_MAX = 500;
@@ -44,9 +44,13 @@ final class ResticProcess implements AutoCloseable {
     private volatile boolean hasOnlyVanishedFileErrors = true;
     private volatile boolean isOutputTooLarge;
 
+    /// Starts the process, and the threads that read the output.
+    ///
+    /// The size of the output is untrusted, because anyone with write access to the repository controls the size.
+    ///
     /// @param directory restic's working directory
-    /// @param expansion the memory to claim for each byte of output; a full account ends restic. Whoever can
-    ///     write to the repository decides how much it prints
+    /// @param expansion the bytes of memory to claim for each byte of output; the process is killed if the memory
+    ///     account is full
     ResticProcess(List<String> command, Map<String, String> environment, Path directory, int expansion)
             throws IOException {
         List<String> words = new ArrayList<>(Priority.normalPriorityCommand());
@@ -57,7 +61,8 @@ final class ResticProcess implements AutoCloseable {
         builder.environment().putAll(OutboundSettings.ofProcess().variables());
         builder.environment().putAll(environment);
         var started = new CompletableFuture<Process>();
-        // The kernel sends that signal when the thread ends that started the process, so this one waits for it.
+        // The kernel sends the parent-death signal when the starting thread exits, so this thread waits for the
+        // process.
         parent = Thread.ofPlatform().name("restic").daemon().start(() -> {
             try {
                 Process child = builder.start();
@@ -133,8 +138,8 @@ final class ResticProcess implements AutoCloseable {
         errors.add(Printable.line(line.substring(0, Math.min(line.length(), KEPT_LINE_CHARS_MAX))));
     }
 
-    /// Writes restic's input on another thread. If that fails, restic never sees the input's end, which it
-    /// would take for the end of the data.
+    /// Writes restic's stdin on another thread. After a failure, kills restic instead of closing stdin, because
+    /// restic would save the truncated data as complete.
     void writeStdin(Restic.Content content) {
         pipes.add(Thread.ofPlatform().daemon().start(() -> {
             OutputStream input = process.getOutputStream();
@@ -148,13 +153,15 @@ final class ResticProcess implements AutoCloseable {
         }));
     }
 
-    /// @return whether restic has ended, and all its words have been read
+    /// Waits for restic to exit, and then for the rest of the output.
+    ///
+    /// @return false if restic is still running after the timeout
     boolean await(Duration timeout) throws InterruptedException {
         if (!process.waitFor(timeout)) {
             return false;
         }
         for (Thread pipe : pipes) {
-            // Its ssh may keep a pipe open.
+            // restic's ssh child may keep a pipe open.
             boolean _ = pipe.join(Duration.ofSeconds(5));
         }
         return true;
@@ -164,7 +171,7 @@ final class ResticProcess implements AutoCloseable {
         return process.exitValue();
     }
 
-    /// Whether it has printed more than it may.
+    /// Returns whether restic was killed because the output exceeded the daemon's memory account.
     boolean isOutputTooLarge() {
         return isOutputTooLarge;
     }
@@ -180,17 +187,17 @@ final class ResticProcess implements AutoCloseable {
         return joined.array();
     }
 
-    /// The last lines of its errors.
+    /// Returns the last lines of restic's stderr.
     synchronized String errors() {
         return String.join("\n", errors);
     }
 
-    /// Whether all its complaints are about files that were deleted while it ran.
+    /// Returns whether all of restic's error messages are about files that were deleted during the backup.
     boolean hasOnlyVanishedFileErrors() {
         return hasOnlyVanishedFileErrors;
     }
 
-    /// How much it has read and written, from files and sockets; zero when it has ended.
+    /// Returns the bytes that restic has read and written on files and sockets, or 0 after the process has exited.
     long transferredBytes() {
         return sumIoCounters("[rw]char");
     }
@@ -199,6 +206,7 @@ final class ResticProcess implements AutoCloseable {
         return sumIoCounters("wchar");
     }
 
+    /// Adds up the counters in `/proc/PID/io` whose names match a regular expression.
     private long sumIoCounters(String counters) {
         try {
             return Files.readAllLines(Path.of("/proc", Long.toString(process.pid()), "io")).stream()
@@ -210,7 +218,7 @@ final class ResticProcess implements AutoCloseable {
         }
     }
 
-    /// Kills restic and its ssh, if they still run.
+    /// Kills restic and child processes such as ssh, if still running, and releases the memory of the output.
     @Override
     public void close() {
         if (process.isAlive()) {

@@ -12,7 +12,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 
-/// The temporary files of one backup, restore or check. Closing removes them.
+/// The directory for the temporary files of a backup, restore or check, which [#close] deletes.
 ///
 /// @param path a directory on the volumes' file system
 record ScratchDirectory(Path path, VolumeCommands commands) implements Closeable {
@@ -22,22 +22,25 @@ record ScratchDirectory(Path path, VolumeCommands commands) implements Closeable
         return new ScratchDirectory(Files.createTempDirectory(Files.createDirectories(root), ""), commands);
     }
 
-    /// Names the process of a command while that runs.
+    /// Returns the file that records the container and the PID of a volume's command while the command runs.
     DurableFile pidFile() {
         return new DurableFile(path.resolve("process"));
     }
 
-    /// Shows a tree in a mount where the kernel follows no link and opens no device. restic goes by paths, so a
-    /// container could otherwise swap in a link to the host's files, and find them in its volume after a restore.
+    /// Bind-mounts a directory tree with `nosymfollow` and `nodev`, and returns the mount point.
     ///
-    /// @param access `ro` or `rw`
+    /// restic accesses files by path, so a container could otherwise swap in a symlink to the host's files, and
+    /// find these files in the volume after a restore.
+    ///
+    /// @param access the mount option `ro` or `rw`
     Path mountConfined(Path tree, String access) throws IOException {
         Path view = Files.createDirectories(path.resolve(CONFINED_MOUNT_POINT)).toRealPath();
         HostMounts.mount("none", tree.toString(), view, List.of("bind", access, "nodev", "nosymfollow"));
         return view;
     }
 
-    /// An interrupt does not prevent it.
+    /// Kills a leftover command, removes the confined mount, and deletes the directory. Completes even if the
+    /// thread is interrupted.
     @Override
     public void close() throws IOException {
         boolean _ = SingleUseThread.run(() -> {
@@ -50,7 +53,7 @@ record ScratchDirectory(Path path, VolumeCommands commands) implements Closeable
         });
     }
 
-    /// Closes what was added, the last first, and all of it even if one fails.
+    /// Collects resources, and closes all in reverse order, even if closing a resource fails.
     static final class ResourceStack implements Closeable {
         private final Deque<Closeable> open = new ArrayDeque<>();
 

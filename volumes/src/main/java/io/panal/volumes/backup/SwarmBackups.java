@@ -19,10 +19,10 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.StreamWriteFeature;
 
-/// Saves the swarm's state and the images that no registry has, and reads them back.
+/// Backs up and restores the swarm's state, together with the images that no registry has.
 ///
-/// The state contains all secrets, the authority's key and the unlock key, so it goes through pipes and never into
-/// a file. Only the repository's password protects it.
+/// The state contains all secrets, the CA key and the unlock key, and so passes only through pipes and never into
+/// a file. Only the repository's password protects the backup.
 public final class SwarmBackups {
     private static final String STATE_TAG = "swarm";
     private static final String STATE_FILE = "swarm-state";
@@ -32,23 +32,31 @@ public final class SwarmBackups {
 
     private final RepositorySeries series;
 
-    /// An image to save.
+    /// A container image to include in a backup of the swarm.
     ///
-    /// @param name the name with its digest
-    /// @param archive writes what [ImageReader] reads
+    /// @param name the image's name with the digest
+    /// @param archive the producer of the archive that an [ImageReader] gets on restore
     public record Image(String name, Restic.Content archive) {}
 
-    /// Receives the images of a backup.
+    /// Receives the container images that are restored from a backup of the swarm.
     public interface ImageReader {
+        /// Imports a restored image. The archive is deleted after the call.
+        ///
+        /// @param name the image's name with the digest
         void read(String name, Path archive) throws IOException;
     }
 
-    /// @param root the repository that the user's file names
+    /// Selects the repositories for the swarm's state, without contacting the server.
+    ///
+    /// @param root the repository that the user's file names, from which the state's repository is derived
     public SwarmBackups(Repository root, Restic.Setup setup) throws IOException {
         series = new RepositorySeries(root.derive(Repositories.STATE), setup);
     }
 
-    /// @param keep the rules of retention, for this swarm's snapshots
+    /// Backs up the cluster state and each image that the repository lacks. Then applies the retention rules, and
+    /// deletes the images that no remaining state refers to.
+    ///
+    /// @param keep the retention rules for this swarm's snapshots; empty keeps all
     public BackupResult save(View view, List<Image> images, Map<String, Integer> keep)
             throws IOException, InterruptedException {
         String author = Repositories.author(view.cluster().orElseThrow());
@@ -84,12 +92,16 @@ public final class SwarmBackups {
         }
     }
 
-    /// Oldest first.
+    /// Returns all backups of a swarm's state in the repository series, oldest first.
     public List<Backup> list() throws IOException, InterruptedException {
         return series.list(STATE_TAG);
     }
 
-    /// @param requested an id; empty for the newest
+    /// Finds a backup of the swarm's state.
+    ///
+    /// @param requested a snapshot ID of at least eight digits; empty for the newest backup
+    /// @throws IOException if there is no such backup, or the newest is ambiguous because several swarms have
+    ///     backups
     public Backup find(String requested) throws IOException, InterruptedException {
         List<Backup> all = list();
         return (requested.isEmpty() ? Backup.newest(all) : Backup.findByIdPrefix(all, requested))
@@ -102,9 +114,10 @@ public final class SwarmBackups {
                                         + " `panal swarm restore --list FILE` shows them"));
     }
 
-    /// Reads a state, and gives its images to a reader.
+    /// Reads the cluster state from a backup, and passes each of the backup's images to a reader.
     ///
-    /// @param scratch a new directory for one image at a time
+    /// @param scratch a new directory, which holds a single image at a time
+    /// @throws IOException if restic fails, or the state cannot be parsed
     public View read(Backup backup, ImageReader images, Path scratch) throws IOException, InterruptedException {
         try (var restic = new Restic(series.find(STATE_TAG, backup.id()).repository(), series.setup())) {
             View view = Snapshot.read(restic.read(backup, STATE_FILE));

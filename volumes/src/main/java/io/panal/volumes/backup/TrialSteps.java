@@ -15,16 +15,17 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// Loads dumps into the containers of a trial, and finds out whether they can use their data.
+/// Loads dumps into the containers of a trial, which run on restored data in isolation, and checks that the
+/// containers can use the data.
 ///
-/// @param ids the only containers that run a command, and whose health counts
-/// @param note see [VolumeCommands#killLeftoverCommand]
-/// @param startupGrace until then a failure may be that of another service which is still starting
+/// @param ids the IDs of the only containers that run a command, and whose health counts
+/// @param note the file that records a running command; see [VolumeCommands#killLeftoverCommand]
+/// @param startupGrace the deadline until which a failure may be caused by another service that is still starting
 record TrialSteps(
         Containers containers, VolumeCommands commands, List<String> ids, DurableFile note, Deadline startupGrace) {
-    /// A database may have to recover first.
+    /// The time for which a failing step is retried, because a database may have to run crash recovery first.
     private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
-    /// Then a healthy service has had its chance.
+    /// The time for which a failing step is still retried once all running containers are healthy.
     private static final Duration HEALTHY_TIMEOUT = Duration.ofSeconds(15);
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(500);
@@ -34,7 +35,10 @@ record TrialSteps(
         retry(() -> commands.withTrialContainers(ids).load(data, command, dump, note));
     }
 
-    /// @param command empty for the health checks
+    /// Verifies the restored data by a command in the trial's container, with retries.
+    ///
+    /// @param command the check command; empty to use the containers' health checks
+    /// @throws IOException if the check keeps failing, or there is neither a command nor a health check
     void check(Path data, String command) throws IOException, InterruptedException {
         if (!command.isEmpty()) {
             retry(() -> commands.withTrialContainers(ids).check(data, command, note));
@@ -47,7 +51,8 @@ record TrialSteps(
         }
     }
 
-    /// Returns at once for containers without a health check.
+    /// Waits until all trial containers with a health check are healthy. Returns at once if no container has a
+    /// health check.
     void awaitHealth() throws IOException, InterruptedException {
         retry(this::requireHealth);
     }
@@ -66,7 +71,8 @@ record TrialSteps(
         }
     }
 
-    /// A database may listen before it is ready.
+    /// Retries a step until success or a timeout, or until the containers have exited or are unhealthy. A database
+    /// may listen before being ready.
     private void retry(Step work) throws IOException, InterruptedException {
         Deadline end = Deadline.after(START_TIMEOUT);
         Deadline healthy = Deadline.after(HEALTHY_TIMEOUT);
@@ -99,7 +105,8 @@ record TrialSteps(
         }
     }
 
-    /// Many programs end if their database does not answer yet, and rely on the swarm to start them again.
+    /// Restarts the trial's exited containers after a delay. Many programs exit if their database does not respond
+    /// yet, and rely on the swarm for a restart.
     private void restartExitedContainers() throws IOException, InterruptedException {
         Thread.sleep(RESTART_DELAY);
         for (Container container : trialContainers()) {
@@ -134,7 +141,11 @@ record TrialSteps(
         return output.isEmpty() ? "" : ": " + Printable.line(output.toString(), 500).strip();
     }
 
+    /// A load or check operation that [#retry] retries.
     private interface Step {
+        /// Makes a single attempt at the operation.
+        ///
+        /// @throws IOException if the attempt fails
         void run() throws IOException, InterruptedException;
     }
 }

@@ -32,7 +32,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
-/// Backs up this node's volumes. An interrupt cancels a call.
+/// Backs up this node's volumes with restic. A thread interrupt cancels a call.
 ///
 /// A snapshot contains either the directory `_data` or the file `dump`.
 public final class VolumeBackups {
@@ -40,7 +40,7 @@ public final class VolumeBackups {
     static final String DATA = "_data";
     static final String DUMP = "dump";
 
-    /// How long a volume's command may go on without output.
+    /// The default time for which a volume's command, such as a dump, may run without any output.
     public static final Duration SILENCE_LIMIT = Duration.ofMinutes(5);
 
     private final Containers containers;
@@ -48,24 +48,30 @@ public final class VolumeBackups {
     private final Restic.Setup setup;
     private final VolumeContainers users;
     private final VolumeCommands commands;
-    /// Each local copy must see the room that the others have taken.
+    /// Serializes the local copies for backups, so that each copy sees the disk space that the other copies have
+    /// taken.
     private final ReentrantLock localCopyLock = new ReentrantLock(true);
-    /// Many volumes have the same schedule, and restic takes a processor and some hundred megabytes.
+    /// Limits the concurrent restic processes. Many volumes have the same schedule, and each restic takes a CPU
+    /// and several hundred megabytes.
     private final Semaphore resticPermits = new Semaphore(3, true);
 
-    /// One volume of a backup.
+    /// A volume to include in a backup run, with the volume's settings and the leader's order.
     ///
-    /// @param data its directory `_data`
+    /// @param data the volume's directory `_data`
     public record Part(Path data, VolumeSettings settings, VolumeOrder.Backup order) {
         String name() {
             return Volumes.nameOf(data);
         }
     }
 
+    /// A volume of a running backup, with the chosen consistency method, the open repository and the scratch
+    /// directory.
     private record PreparedPart(Part part, Method method, Restic restic, ScratchDirectory work) {}
 
-    /// @param root an own directory on the volumes' file system
-    /// @param silence usually [#SILENCE_LIMIT]
+    /// Creates the backup service of this node.
+    ///
+    /// @param root a dedicated working directory on the volumes' file system
+    /// @param silence the time for which a volume's command may print nothing, normally [#SILENCE_LIMIT]
     public VolumeBackups(Containers containers, Path root, Restic.Setup setup, Duration silence) {
         this.containers = containers;
         this.root = root;
@@ -74,12 +80,13 @@ public final class VolumeBackups {
         commands = new VolumeCommands(containers, users, silence);
     }
 
+    /// Returns the service that restores and checks backups, with the same working directory and restic settings.
     public VolumeRestores restores(BackupTrials trials) {
         return new VolumeRestores(containers, commands, root, setup, trials);
     }
 
-    /// Thaws the containers that a killed daemon has left frozen, and removes its trials and files. Call it once, at
-    /// the start.
+    /// Cleans up after a killed daemon: thaws the containers that were left frozen, and removes trial containers
+    /// and temporary files. Call this method once, at the start. A failure is only logged.
     public void recover() {
         try {
             users.thaw();
@@ -101,14 +108,15 @@ public final class VolumeBackups {
         }
     }
 
-    /// What all snapshots of a volume have.
+    /// Returns the restic tag that all snapshots of a volume have.
     public static String tag(String volume) {
         return "volume=" + volume;
     }
 
-    /// Reads the repository of an order.
+    /// Parses the repository settings that a leader's order contains.
     ///
-    /// @param content base 64; empty if its secret was removed
+    /// @param content the settings in Base64; empty if the secret was removed
+    /// @throws IOException if the settings are empty or invalid
     static Repository parseRepository(String content) throws IOException {
         if (content.isEmpty()) {
             throw new IOException("the repository's secret was removed: create it again");
@@ -116,14 +124,16 @@ public final class VolumeBackups {
         return Repository.fromBase64("the backups' secret", content);
     }
 
-    /// A sender that runs the volume's command `flush`.
+    /// Creates a [VolumeSender] for a volume's data directory, which runs the volume's flush command, if any.
     public VolumeSender sender(Path data, VolumeSettings settings, Path scratch) {
         VolumeSender.Flush flush = () -> flush(data, settings);
         return new VolumeSender(
                 data, scratch, settings.stringValue(Label.VOLUME_FLUSH).isEmpty() ? Optional.empty() : Optional.of(flush));
     }
 
-    /// Runs the volume's flush command in its container, if it has that label.
+    /// Runs the command from the volume's flush label in the volume's container. Does nothing without that label.
+    ///
+    /// @throws CopyRefusedException if the command fails
     public void flush(Path data, VolumeSettings settings) throws IOException, InterruptedException {
         if (settings.stringValue(Label.VOLUME_FLUSH).isEmpty()) {
             return;
@@ -135,14 +145,16 @@ public final class VolumeBackups {
         }
     }
 
-    /// Runs work while no container of the volumes runs. Pauses take turns, and [#recover] ends a killed daemon's.
+    /// Runs an action while all containers that use the volumes are paused. Only one pause happens at a time, and
+    /// [#recover] ends the pause of a killed daemon.
     public Pause runWhileFrozen(List<Path> data, Pause.Action work) throws IOException, InterruptedException {
         return users.runWhileFrozen(data, work);
     }
 
-    /// Saves volumes as they are at one moment, and then deletes the snapshots that their orders do not keep.
+    /// Backs up volumes as of the same moment, and then applies the retention rules of their orders. No snapshot
+    /// is deleted if any volume has shrunk suspiciously.
     ///
-    /// @param mayPause whether the leader allows a pause at present; the call waits for that
+    /// @param mayPause whether the leader currently allows pausing the containers; the call waits for that
     /// @return the results, in the order of the parts
     public List<BackupResult> backUp(List<Part> parts, BooleanSupplier mayPause) throws IOException, InterruptedException {
         try (var open = new ScratchDirectory.ResourceStack()) {
@@ -173,7 +185,9 @@ public final class VolumeBackups {
         }
     }
 
+    /// An operation that runs restic, and so counts against the limit of concurrent processes.
     private interface ResticCall<T> {
+        /// Runs the restic operation, and returns the result.
         T run() throws IOException, InterruptedException;
     }
 
@@ -196,7 +210,8 @@ public final class VolumeBackups {
         return method;
     }
 
-    /// Makes the copies and snapshots. The containers rest only for the last local copy, never for the repository.
+    /// Makes consistent local copies or btrfs snapshots of the volumes. The containers are paused only for the
+    /// last local copy pass, never for the upload.
     private void capture(List<PreparedPart> pieces, BooleanSupplier mayPause) throws IOException, InterruptedException {
         List<PreparedPart> capturedParts = pieces.stream()
                 .filter(piece -> piece.method() == Method.PAUSE || piece.method() == Method.SNAPSHOT)
@@ -247,7 +262,8 @@ public final class VolumeBackups {
         }
     }
 
-    /// Other volumes are copied meanwhile.
+    /// Polls until a condition is true, and releases [#localCopyLock] while waiting, so that other volumes can be
+    /// copied.
     private void awaitReleasingLock(BooleanSupplier condition) throws InterruptedException {
         var unlocked = localCopyLock.newCondition();
         while (!condition.getAsBoolean()) {
@@ -273,6 +289,8 @@ public final class VolumeBackups {
         }
     }
 
+    /// Returns the path that restic reads for a volume: a new dump, or a read-only mount of the local copy or the
+    /// live data.
     private Path prepareSource(PreparedPart piece) throws IOException, InterruptedException {
         Path data = piece.part().data();
         ScratchDirectory work = piece.work();
@@ -296,7 +314,8 @@ public final class VolumeBackups {
         };
     }
 
-    /// Empty snapshots must not push the good ones out.
+    /// Applies the retention rules to a volume's snapshots, unless the new snapshot is empty. Empty snapshots must
+    /// not displace good snapshots.
     private BackupResult applyRetention(PreparedPart piece, BackupResult saved) throws IOException, InterruptedException {
         VolumeOrder.Backup order = piece.part().order();
         return saved.sizeBytes() == 0

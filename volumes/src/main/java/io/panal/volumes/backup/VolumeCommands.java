@@ -32,9 +32,11 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Runs a volume's commands `dump`, `load`, `flush` and `check` in a container whose mount has that label.
+/// Runs the commands from a volume's labels (`dump`, `load`, `flush` and `check`) in a container whose mount has
+/// that label.
 ///
-/// A dump goes to a file before restic sees it, because restic 0.14 would store the half output of one that fails.
+/// A dump is written to a file before restic reads it, because restic 0.14 would store the partial output of a
+/// failed command.
 final class VolumeCommands {
     private static final int EXIT_COMMAND_NOT_FOUND = 127;
     private static final int STDERR_CHARACTERS_MAX = 300;
@@ -45,8 +47,10 @@ final class VolumeCommands {
     private final Duration outputTimeout;
     private final List<String> allowedTrialContainers;
 
-    /// @param outputTimeout how long a command may go on without output. Loading has no limit, because it prints
-    /// nothing for hours
+    /// Creates a runner that may not use any trial container yet.
+    ///
+    /// @param outputTimeout the time for which a command may run without output. Loading has no limit, because a
+    ///     load may print nothing for hours
     VolumeCommands(Containers containers, VolumeContainers users, Duration outputTimeout) {
         this(containers, users, outputTimeout, List.of());
     }
@@ -58,26 +62,33 @@ final class VolumeCommands {
         this.users = users;
     }
 
-    /// The same for those containers of a trial for which the leader has judged the commands.
+    /// Returns a copy that may also run commands in the given containers of a restore trial, for which the leader
+    /// has authorized the commands.
     VolumeCommands withTrialContainers(List<String> ids) {
         return new VolumeCommands(containers, users, outputTimeout, ids);
     }
 
-    /// A command with its streams.
+    /// A shell command to execute in a container, with the source of stdin and the sink of stdout.
     ///
-    /// @param label that has the command
-    /// @param pidFile a file that names its process while it runs
+    /// @param label the volume label that defines the command
+    /// @param pidFile the file that records the container and the PID while the command runs
     private record Invocation(Setting<String> label, String command, Optional<Path> input, Output output, DurableFile pidFile) {
+        /// Returns the last part of the label's key, such as `dump`, for messages.
         String kind() {
             return label.key().substring(label.key().lastIndexOf('.') + 1);
         }
     }
 
+    /// Receives the stdout of a volume's command.
     private interface Output {
+        /// Consumes the next chunk of stdout. An exception aborts the command.
         void write(byte[] bytes) throws IOException;
     }
 
-    /// @param pidFile a file for [#killLeftoverCommand]
+    /// Runs a volume's dump command, and writes stdout to a file.
+    ///
+    /// @param pidFile the file that records the running process for [#killLeftoverCommand]
+    /// @throws IOException if the command fails or prints nothing, or the disk is nearly full
     void dump(Path data, String command, Path file, DurableFile pidFile) throws IOException, InterruptedException {
         try (OutputStream to = Files.newOutputStream(file)) {
             FileStore disk = Files.getFileStore(file);
@@ -103,7 +114,7 @@ final class VolumeCommands {
         run(data, new Invocation(Label.BACKUP_CHECK, command, Optional.empty(), _ -> {}, pidFile));
     }
 
-    /// Does nothing if no container is ready for it.
+    /// Runs a volume's flush command. Does nothing if no suitable container is running and healthy.
     void flush(Path data, String command, DurableFile pidFile) throws IOException, InterruptedException {
         var flush = new Invocation(Label.VOLUME_FLUSH, command, Optional.empty(), _ -> {}, pidFile);
         if (!candidates(data, flush).isEmpty()) {
@@ -111,7 +122,10 @@ final class VolumeCommands {
         }
     }
 
-    /// The first container that has the program runs it: tasks first, and of those the ones that can write.
+    /// Runs a command in the first suitable container that has the program. Tasks are tried before standalone
+    /// containers, and writable mounts before read-only mounts.
+    ///
+    /// @throws IOException if there is no such container, or the command fails
     private void run(Path data, Invocation run) throws IOException, InterruptedException {
         String failure =
                 "the %s command needs a running and healthy task that mounts the volume with that label: see `panal service why`"
@@ -138,7 +152,9 @@ final class VolumeCommands {
         throw new IOException(failure);
     }
 
-    /// Whoever wrote a label may not be allowed into the volume's other containers. The leader chooses a trial's.
+    /// Returns whether a command may run in a container, which requires the same command in the label of the
+    /// container's own mount. The label's author may have no access to the volume's other containers. For a trial,
+    /// the leader chooses the containers.
     private boolean mayRun(Container container, Path data, Invocation run) {
         var origin = container.plan().origin();
         return origin.owner() instanceof Owner.Trial
@@ -167,6 +183,9 @@ final class VolumeCommands {
                 .toList();
     }
 
+    /// Executes a command with `sh -c` in a container, and returns the exit status.
+    ///
+    /// @param errors the buffer that receives the end of stderr
     private int execute(Container container, Invocation run, StringBuilder errors) throws IOException, InterruptedException {
         var plan = new ExecPlan(
                 List.of("sh", "-c", run.command()),
@@ -221,7 +240,8 @@ final class VolumeCommands {
         }
     }
 
-    /// The input ends only after the whole file: a command would take an earlier end for that of the dump.
+    /// Copies a file to a command's stdin. After a failure, kills the command instead of closing stdin, because
+    /// the command would accept a truncated dump as complete.
     private static void writeStdin(Path file, Execution execution) {
         OutputStream input = execution.input().orElseThrow();
         try {
@@ -234,7 +254,8 @@ final class VolumeCommands {
         }
     }
 
-    /// Kills the command that a killed daemon has left: it would wait for ever, and hold its database's locks.
+    /// Kills the command that a killed daemon has left in a container, and removes the PID file. The command would
+    /// otherwise block for ever, and hold database locks.
     void killLeftoverCommand(DurableFile pidFile) throws IOException {
         String[] words =
                 pidFile.read().map(bytes -> new String(bytes, UTF_8)).orElse("").split(" ", -1);
@@ -248,7 +269,8 @@ final class VolumeCommands {
         pidFile.remove();
     }
 
-    /// The last of a pipeline first, so that it sees no end of its input.
+    /// Kills a shell and all descendants. The last process of a pipeline is killed first, so that the process does
+    /// not see a regular end of input.
     private static void kill(int pid) {
         ProcessHandle.of(pid).ifPresent(shell -> {
             List<ProcessHandle> children = shell.descendants().toList();

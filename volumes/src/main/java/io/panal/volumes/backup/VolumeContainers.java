@@ -23,16 +23,18 @@ import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 
-/// Finds the running containers that mount a volume, and freezes them for a while.
+/// Finds the running containers that mount a volume, and pauses these containers for a consistent copy.
 final class VolumeContainers {
     private static final System.Logger LOG = System.getLogger(VolumeContainers.class.getName());
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     private final Containers containers;
-    /// The ids of the frozen containers, for the next daemon.
+    /// The file with the IDs of the paused containers, from which the next daemon resumes the containers after a
+    /// crash.
     private final DurableFile pausedIdsFile;
-    /// One pause at a time: the end of another would thaw a container that has both volumes.
+    /// Allows only one pause at a time, because the end of a concurrent pause would resume a container that mounts
+    /// both volumes.
     private final ReentrantLock pauseLock = new ReentrantLock();
 
     VolumeContainers(Containers containers, Path pausedIdsPath) {
@@ -67,8 +69,8 @@ final class VolumeContainers {
         return container.state() instanceof ContainerState.Running running && running.paused();
     }
 
-    /// Runs work while no user of the volumes runs. Their health checks rest meanwhile, and a container that a user
-    /// has paused stays so.
+    /// Runs an action while all containers that mount the volumes are paused. Health checks are suspended
+    /// meanwhile, and a container that a user has paused stays paused.
     Pause runWhileFrozen(List<Path> data, Pause.Action work) throws IOException, InterruptedException {
         List<HeldLock> announced = new ArrayList<>();
         pauseLock.lockInterruptibly();
@@ -108,7 +110,8 @@ final class VolumeContainers {
         return new Pause(ids.isEmpty() ? Duration.ZERO : pause.elapsed(), !isUndisturbed);
     }
 
-    /// A container that has just ended needs no pause. The runtime knows of its end before the daemon does.
+    /// Pauses a container, and ignores the error if the container has just exited. The runtime learns of an exit
+    /// before the daemon does, so this method waits briefly for the exit.
     private void freeze(String id) throws IOException, InterruptedException {
         try {
             containers.pause(id);
@@ -126,7 +129,8 @@ final class VolumeContainers {
         }
     }
 
-    /// Also of stopped containers, so that a short run shows.
+    /// Returns the states of all containers that mount the volumes. Includes stopped containers, so that a
+    /// comparison reveals a short run.
     private List<ContainerState> states(List<Path> data) {
         return containers.list().stream()
                 .filter(container -> mountsAny(container, data))
@@ -134,7 +138,8 @@ final class VolumeContainers {
                 .toList();
     }
 
-    /// Ends a pause, also that of a daemon that was killed. An interrupt does not prevent it.
+    /// Resumes the containers of the current pause, or of a pause that a killed daemon has left. Completes even if
+    /// the thread is interrupted.
     void thaw() throws IOException {
         boolean _ = SingleUseThread.run(() -> {
             Optional<byte[]> ids = pausedIdsFile.read();
@@ -149,7 +154,10 @@ final class VolumeContainers {
         });
     }
 
-    /// Asks even if the container does not seem paused: the request to pause it may still be under way.
+    /// Resumes a container even if the container does not appear paused, because the request to pause may still be
+    /// in flight.
+    ///
+    /// @throws IOException if the container stays paused
     private void resume(String id) throws IOException {
         try {
             containers.resume(id);

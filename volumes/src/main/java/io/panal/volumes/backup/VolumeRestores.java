@@ -25,12 +25,14 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Fetches backups for this node, to replace a volume or to try them. An interrupt cancels a call.
+/// Restores backups on this node, to replace a volume or to verify the backups in temporary containers. A thread
+/// interrupt cancels a call.
 public final class VolumeRestores {
     private static final String DATA = VolumeBackups.DATA;
     private static final String DUMP = VolumeBackups.DUMP;
 
-    /// A needed service may have no health check, or one that passes before it listens.
+    /// The time after the start of a required service in which failures of a trial are retried. That service may
+    /// have no health check, or may be healthy before listening.
     private static final Duration DEPENDENCY_STARTUP_GRACE = Duration.ofSeconds(45);
 
     private final Containers containers;
@@ -47,8 +49,10 @@ public final class VolumeRestores {
         this.trials = trials;
     }
 
-    /// Makes `_data` in `staging` from a snapshot, verified and on disk. A dump is loaded by a trial, so that no
-    /// client meets a database that is half empty.
+    /// Restores a snapshot to `_data` in `staging`, verified and synced to disk. A dump is loaded in an isolated
+    /// trial container, so that no client sees a half-loaded database.
+    ///
+    /// @param loader the services and the command that load a dump; may be empty for other snapshots
     public void restore(
             VolumeOrder.FromBackup source, Optional<VolumeOrder.Trial> loader, Path staging, Progress progress)
             throws IOException, InterruptedException {
@@ -92,10 +96,11 @@ public final class VolumeRestores {
         Files.delete(staging.resolve(DUMP));
     }
 
-    /// Restores the backups of one moment beside their volumes, tries them, and removes all again.
+    /// Verifies the backups of a single run: restores the snapshots beside their volumes, starts the services on
+    /// that data in isolation, runs the check, and removes everything again.
     ///
-    /// @return what the trial had to do without; empty if nothing
-    /// @throws IOException if they are of no use, with the reason
+    /// @return a description of the dependencies that the trial lacked; empty if none
+    /// @throws IOException with the reason, if the backups are unusable
     public String verify(List<VolumeOrder.Check> checks) throws IOException, InterruptedException {
         VolumeOrder.Check mainCheck = checks.stream()
                 .filter(check -> !check.trial().services().isEmpty())
@@ -143,7 +148,8 @@ public final class VolumeRestores {
         return String.join("; ", gaps);
     }
 
-    /// One trial with the data that it has so far.
+    /// Starts the containers of a restore trial, and tracks the directories that have been restored for the trial
+    /// so far.
     private final class TrialRun {
         private final ScratchDirectory work;
         private final BackupTrials.OpenTrial trial;
@@ -182,9 +188,10 @@ public final class VolumeRestores {
             }
         }
 
-        /// Starts a needed service on its own backups. The check decides whether it can do without.
+        /// Starts a service that the checked service needs, on the dependency's own backups. A failure is not
+        /// fatal, because the check may pass without the dependency.
         ///
-        /// @return why it does not run
+        /// @return the reason why the service does not run; empty after success
         Optional<String> startDependency(VolumeOrder.Partner partner) throws InterruptedException {
             List<VolumeOrder.Copy> copies = partner.copies().stream()
                     .filter(copy -> !data.containsKey(copy.source().volume()))
@@ -229,10 +236,12 @@ public final class VolumeRestores {
                 .find(VolumeBackups.tag(source.volume()), source.snapshot());
     }
 
-    /// A dump is put beside an empty `_data`.
+    /// Restores a snapshot's directory `_data` into `staging`, or a dump beside an empty `_data`, and verifies the
+    /// size.
     ///
-    /// Every node that has had the volume can write any snapshot of it. So restic follows no link, and only the
-    /// expected file or directory gets into `staging`, whose other names are the daemon's.
+    /// The snapshot is untrusted, because every node that has had the volume can write any snapshot. So restic
+    /// follows no symlink, and only the expected file or directory enters `staging`, whose other names belong to
+    /// the daemon.
     private void unpack(RepositorySeries.LocatedBackup found, Path staging, Progress progress)
             throws IOException, InterruptedException {
         Backup backup = found.backup();

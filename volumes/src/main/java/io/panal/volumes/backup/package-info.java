@@ -1,7 +1,7 @@
-/// Backs up volumes and the swarm's state with restic, and restores them.
+/// Backs up and restores volumes and the swarm's state with restic.
 ///
 /// **Invariant:** a snapshot in a repository is complete, no secret is in a command line or a message, and no
-/// restic outlives the daemon.
+/// restic process outlives the daemon.
 @NullMarked
 package io.panal.volumes.backup;
 

@@ -14,9 +14,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Renames a volume's directory, also between two mounts of one file system, which `rename` itself refuses.
+/// Renames a volume's directory, even between two mounts of the same file system, which the system call `rename`
+/// rejects. Uses a mount that contains both paths.
 record DirectoryRenamer(MountTable table) {
-    /// @param path from the root of the file system
+    /// A position in a file system, independent of any mount point.
+    ///
+    /// @param path the path from the root of the file system
     private record Location(String device, Path path) {
         boolean isIn(MountTable.Mount mount) {
             return mount.device().equals(device) && path.startsWith(mount.root());
@@ -27,13 +30,15 @@ record DirectoryRenamer(MountTable table) {
         }
     }
 
+    /// The source and the destination of a rename, both expressed under the same mount.
     private record RenamePaths(Path from, Path to) {}
 
     static DirectoryRenamer read() throws IOException {
         return new DirectoryRenamer(MountTable.read());
     }
 
-    /// Why a directory cannot get the other name. Neither needs to exist.
+    /// Returns the reason why `from` cannot be renamed to `to`: a symlink, a nested mount, or different file
+    /// systems. Neither directory needs to exist.
     Optional<String> findObstacle(Path from, Path to) throws IOException {
         for (Path data : List.of(from, to)) {
             Path real = resolveParentSymlinks(data);
@@ -52,7 +57,8 @@ record DirectoryRenamer(MountTable table) {
                                 .formatted(from, to));
     }
 
-    /// Replaces at most an empty directory, and survives a power failure.
+    /// Renames a directory atomically, and fsyncs both parents so that the change survives a power failure.
+    /// Replaces at most an empty directory.
     void rename(Path from, Path to) throws IOException {
         RenamePaths route = findCommonMountPaths(from, to).orElse(new RenamePaths(from, to));
         Files.move(route.from(), route.to(), StandardCopyOption.ATOMIC_MOVE);
@@ -60,9 +66,10 @@ record DirectoryRenamer(MountTable table) {
         DurableFile.flush(from.resolveSibling(""));
     }
 
-    /// Asks the kernel, which also knows bind mounts, and containers that have outlived their daemon.
+    /// Checks the mount tables of all processes for a directory. The kernel's tables also reveal bind mounts, and
+    /// containers that have outlived their daemon.
     ///
-    /// @throws IOException if a process has the directory or a part of it mounted
+    /// @throws IOException if a process has the directory or a subdirectory mounted
     void requireNotMounted(Path data) throws IOException {
         Location location = location(data);
         Set<Path> seen = new HashSet<>();

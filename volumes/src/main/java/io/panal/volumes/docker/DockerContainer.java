@@ -3,10 +3,11 @@ package io.panal.volumes.docker;
 import io.panal.core.text.Printable;
 import java.util.List;
 
-/// Describes a container of Docker that belongs to no service, so that a move can tell what it would lose.
+/// Describes a Docker container that belongs to no service, so that a stack migration can report the effects on
+/// such containers.
 ///
-/// @param mounts the names of its volumes, and the sources of its bind mounts
-/// @param labels the keys of its labels; the values may be secret
+/// @param mounts the names of the container's volumes, and the sources of the bind mounts
+/// @param labels the label keys only, because the values may be secret
 public record DockerContainer(
         String id,
         String name,
@@ -17,7 +18,7 @@ public record DockerContainer(
         List<String> labels) {
     private static final int ENTRIES_MAX = 32;
 
-    /// Makes the texts printable, and limits the lists, because they come from another node.
+    /// Makes the strings printable and truncates the lists, because the values come from another node.
     public DockerContainer {
         id = Printable.line(id);
         name = Printable.line(name);
@@ -27,6 +28,7 @@ public record DockerContainer(
         labels = sanitize(labels);
     }
 
+    /// Truncates a list to [#ENTRIES_MAX] entries, and converts each entry to one printable line.
     private static List<String> sanitize(List<String> texts) {
         return texts.stream().limit(ENTRIES_MAX).map(Printable::line).toList();
     }

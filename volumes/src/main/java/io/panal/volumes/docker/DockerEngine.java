@@ -26,7 +26,8 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import tools.jackson.databind.JsonNode;
 
-/// Asks a dockerd what only it knows about its volumes. Requests have no version, so every release answers them.
+/// Queries the local dockerd over its Unix socket for volumes and containers, and creates volumes there. Requests
+/// have no API version, so that every Docker release accepts them.
 record DockerEngine(Path socket) {
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
     private static final List<String> STOPPED_STATES = List.of("created", "exited", "dead", "removing");
@@ -34,12 +35,16 @@ record DockerEngine(Path socket) {
     /// Limits the reported containers, which must fit into one message with the volumes.
     private static final int CONTAINERS_MAX = 300;
 
+    /// A volume as Docker's Engine API describes it.
+    ///
+    /// @param mountpoint the path of the volume's data directory
     record VolumeInfo(String name, String driver, String mountpoint, Map<String, String> labels) {
         boolean isLocal() {
             return driver.equals("local");
         }
     }
 
+    /// The body of Docker's response to `GET /volumes`.
     private record VolumeList(List<VolumeInfo> volumes) {}
 
     List<VolumeInfo> volumes() throws IOException {
@@ -57,7 +62,7 @@ record DockerEngine(Path socket) {
                 .orElseThrow(() -> new IOException("Docker did not create volume %s: see its log".formatted(name)));
     }
 
-    /// All containers, by the names of their volumes.
+    /// Returns all of Docker's containers, running or not, by the name of each mounted volume.
     Map<String, List<DockerVolume.User>> containersByVolume() throws IOException {
         Map<String, List<DockerVolume.User>> users = new TreeMap<>();
         for (JsonNode container : listContainers()) {
@@ -76,7 +81,7 @@ record DockerEngine(Path socket) {
         return users;
     }
 
-    /// Lists the containers that belong to no service, the running ones first.
+    /// Lists up to [#CONTAINERS_MAX] Docker containers that belong to no service, running containers first.
     List<DockerContainer> listPlainContainers() throws IOException {
         return listContainers()
                 .valueStream()
@@ -87,6 +92,8 @@ record DockerEngine(Path socket) {
                 .toList();
     }
 
+    /// Parses an entry of Docker's container list. Omits the labels of Docker and OCI, and labels with the value
+    /// `false`.
     private static DockerContainer parseContainer(JsonNode container) {
         return new DockerContainer(
                 container.path("Id").asString(""),
@@ -109,7 +116,8 @@ record DockerEngine(Path socket) {
                         .toList());
     }
 
-    /// Returns a container's own name. Its other names, such as `/web/db`, are links.
+    /// Returns a container's own name from an entry of Docker's container list, ignoring link names such as
+    /// `/web/db`.
     private static String nameOf(JsonNode container) {
         return container
                 .path("Names")
@@ -125,6 +133,9 @@ record DockerEngine(Path socket) {
                 .orElseThrow(() -> new IOException("Docker did not list its containers: see its log"));
     }
 
+    /// Sends a request to dockerd with a timeout, and parses the JSON response.
+    ///
+    /// @param request the HTTP method and the path
     /// @return empty for status 404
     private <T> Optional<T> call(String request, byte[] body, Class<T> type) throws IOException {
         Callable<Optional<T>> httpCall = () -> exchange(request, body).map(json -> Codec.JSON.read(json, type));

@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 
-/// Finds this server's Docker and its volumes by reading files, so that a hung dockerd delays nothing, and systemd
-/// does not start a stopped one.
+/// Locates this server's Docker and Docker's volumes only by reading files, so that a hung dockerd delays nothing,
+/// and systemd's socket activation does not start a stopped dockerd.
 public final class DockerHost {
     static final String ROOT_VARIABLE = "PANAL_DOCKER_ROOT";
     static final String SOCKET_VARIABLE = "PANAL_DOCKER_HOST";
@@ -24,17 +24,20 @@ public final class DockerHost {
     private final Map<String, String> environment;
     private final boolean isSystemDaemon;
 
-    /// Stays known while dockerd is stopped.
+    /// The last known command line of dockerd, which is kept while dockerd is stopped.
     private volatile List<String> lastArguments = List.of();
 
-    /// @param execRoot the daemon's `exec-root`. With an unusual one it is an experiment or a test, which the
-    /// server's Docker does not concern
+    /// Creates a locator that honours the environment variables `PANAL_DOCKER_ROOT` and `PANAL_DOCKER_HOST`.
+    ///
+    /// @param execRoot the daemon's `exec-root`. A daemon with a non-default value is an experiment or a test, and
+    ///     by default ignores the server's Docker
     public DockerHost(Path execRoot, Map<String, String> environment) {
         this.environment = Map.copyOf(environment);
         this.isSystemDaemon = execRoot.equals(DEFAULT_EXEC_ROOT);
     }
 
-    /// The parent of Docker's volumes, without links; empty if there is none.
+    /// Returns the parent directory of Docker's volumes with symlinks resolved, or empty if there is none or
+    /// Docker is ignored.
     Optional<Path> volumesRoot() {
         String named = environment.getOrDefault(ROOT_VARIABLE, "");
         if (named.equals("none") || (named.isEmpty() && !isSystemDaemon)) {
@@ -61,7 +64,7 @@ public final class DockerHost {
                 .findFirst();
     }
 
-    /// Empty unless dockerd runs.
+    /// Returns the command line of the running dockerd, split at each `=` too, or empty if dockerd is not running.
     private static Optional<List<String>> readDockerdArguments() {
         return readIfPresent(Path.of("/run/docker.pid"))
                 .map(String::strip)
@@ -71,7 +74,7 @@ public final class DockerHost {
                 .filter(words -> words.getFirst().contains("dockerd"));
     }
 
-    /// Empty while dockerd is stopped.
+    /// Returns a client for dockerd's socket, or empty while dockerd is stopped.
     Optional<DockerEngine> engine() {
         String named = environment.getOrDefault(SOCKET_VARIABLE, "").replaceFirst("^unix://", "");
         if (!named.isEmpty()) {
@@ -80,7 +83,8 @@ public final class DockerHost {
         return readDockerdArguments().map(_ -> new DockerEngine(Path.of("/run/docker.sock")));
     }
 
-    /// Does not touch the directory of a volume with a device, which may be a share that does not answer.
+    /// Returns whether a volume's data directory has files, is empty or missing, or stands for a device. The
+    /// directory of a volume with a device is not accessed, because a network share may hang.
     static DockerVolume.State state(Path data) throws IOException {
         if (readJsonField(data.resolveSibling("opts.json"), "MountDevice").isPresent()) {
             return DockerVolume.State.ELSEWHERE;

@@ -4,9 +4,11 @@ import io.panal.core.text.Printable;
 import java.util.List;
 import java.util.Objects;
 
-/// A volume of Docker, as a node describes it to a manager.
+/// A volume of the server's Docker, as a node reports it to a manager.
 ///
-/// @param obstacle why it could not be carried even if nothing used it; empty if it could
+/// @param obstacle the reason why the volume cannot be handed over to Panal even when unused; empty if there is
+///     none
+/// @param users the Docker containers that mount the volume
 public record DockerVolume(String name, State state, String obstacle, List<User> users) {
     public DockerVolume {
         name = Printable.line(name);
@@ -15,19 +17,20 @@ public record DockerVolume(String name, State state, String obstacle, List<User>
         users = List.copyOf(users);
     }
 
-    /// What Docker has under a volume's name.
+    /// The state of the data directory under a volume's name.
     public enum State {
         FILLED,
         EMPTY,
-        /// No directory.
+        /// The data directory is missing, as after a handover to the other side.
         CARRIED,
-        /// A driver or its options say where the files are.
+        /// The files are outside the data root, in a place that a volume driver or driver options define.
         ELSEWHERE
     }
 
-    /// A container of Docker.
+    /// A Docker container that mounts a volume.
     ///
-    /// @param task the id of its task; empty outside a service
+    /// @param container the container's name
+    /// @param task the ID of the container's task; empty outside a service
     /// @param target the volume's path in the container
     public record User(String container, String stack, String service, String task, String target, boolean isRunning) {
         public User {

@@ -23,13 +23,14 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Hands this server's volumes over, and knows which ones are still Docker's.
+/// Moves this server's volumes between Docker's and Panal's data roots, and finds the volumes whose files are
+/// still in Docker.
 public final class VolumeCarrier {
     static final String STACK_LABEL = "com.docker.stack.namespace";
     private static final String ANONYMOUS_LABEL = "com.docker.volume.anonymous";
     private static final System.Logger LOG = System.getLogger(VolumeCarrier.class.getName());
 
-    /// As many as fit into one message.
+    /// Limits the listed Docker volumes to the number that fits into a single message between nodes.
     private static final int LISTED_MAX = 2000;
 
     private final Volumes volumes;
@@ -38,37 +39,50 @@ public final class VolumeCarrier {
     private final Lock lock = new ReentrantLock(true);
     private volatile Optional<Pins> pins = Optional.empty();
 
-    /// Panal's containers.
+    /// Checks whether any of Panal's containers uses a volume.
     public interface UsageCheck {
-        /// @throws IOException if one runs with the volume, after waiting for those that are starting
+        /// Checks that no Panal container runs with a volume, after waiting for containers that are starting.
+        ///
+        /// @throws IOException if such a container runs
         void requireNoRunningContainer(String name) throws IOException;
     }
 
-    /// The swarm's part in this server's volumes.
+    /// Coordinates a handover between Docker and Panal with the swarm's records of pinned volumes.
     public interface Pins {
-        /// @throws IOException if the swarm is working on the volume
+        /// Checks that the swarm allows a handover of a volume now.
+        ///
+        /// @param isLeaving whether the volume moves from Panal to Docker
+        /// @throws IOException if the swarm is moving, saving, restoring or removing the volume
         void requireIdle(String name, boolean isLeaving) throws IOException;
 
-        /// Notes that the volume's absence will be no loss.
+        /// Records that a volume is about to move to Docker, so that the swarm does not treat the absence as
+        /// data loss.
         ///
-        /// @return the note, if the volume is pinned
+        /// @return the marker file, if the volume is pinned
         Optional<DurableFile> recordDeparture(String name) throws IOException;
 
-        /// Returns when a report of the present state is on its way to the leader.
+        /// Waits until a report of this node's current volumes has been sent to the leader.
         void awaitReport() throws InterruptedException;
     }
 
-    /// @param newName the name on the other side
+    /// A request to hand a volume over between Docker and Panal.
+    ///
+    /// @param name the volume's current name
+    /// @param newName the volume's name on the other side
+    /// @param isBack whether the volume moves from Panal back to Docker
     public record Carry(String name, String newName, boolean isBack) {
-        /// Returns the name that the volume has in Panal, in either direction.
+        /// Returns the volume's name in Panal, whether the handover is from Docker or back to Docker.
         public String nameInPanal() {
             return isBack ? name : newName;
         }
     }
 
-    /// @param isChanged whether a volume has changed sides
+    /// A node's result of listing Docker's volumes and containers, or of handing a volume over.
+    ///
+    /// @param volumes Docker's volumes; empty for a handover
+    /// @param isChanged whether a volume has moved between Docker and Panal
     /// @param knowsUsers whether dockerd was found, and has named the containers of the listed volumes
-    /// @param error empty after success
+    /// @param error the error message; empty after success
     /// @param containers Docker's containers outside services; an older node sends none
     public record Response(
             List<DockerVolume> volumes,
@@ -82,7 +96,7 @@ public final class VolumeCarrier {
             containers = List.copyOf(containers);
         }
 
-        /// Converts the fields that nodes exchange to the outcome of a request to carry one volume.
+        /// Interprets this response as the outcome of one volume's handover between Docker and Panal.
         public CarryResult result() {
             if (!error.isEmpty()) {
                 return new CarryResult.Failed(error);
@@ -90,23 +104,28 @@ public final class VolumeCarrier {
             return isChanged ? new CarryResult.Carried() : new CarryResult.AlreadyThere();
         }
 
+        /// Creates the response for a failed request.
         public static Response ofError(String error) {
             return new Response(List.of(), false, false, error, List.of());
         }
     }
 
+    /// Creates a carrier between Panal's volume store and this server's Docker, initially without a swarm.
     public VolumeCarrier(Volumes volumes, DockerHost docker, UsageCheck users) {
         this.volumes = volumes;
         this.docker = docker;
         this.users = users;
     }
 
-    /// @param swarm empty while this node is in no swarm
+    /// Sets the swarm's records of pinned volumes, which each handover checks and updates.
+    ///
+    /// @param swarm the records; empty while this node is in no swarm
     public void attachSwarm(Optional<Pins> swarm) {
         pins = swarm;
     }
 
-    /// No volume changes sides during the work.
+    /// Runs an action under the lock that keeps volumes from moving between Docker and Panal, and returns the
+    /// result.
     public <T> T runExclusively(Supplier<T> work) {
         lock.lock();
         try {
@@ -116,11 +135,13 @@ public final class VolumeCarrier {
         }
     }
 
+    /// Returns whether this server has a Docker volume directory that is separate from Panal's.
     public boolean hasDocker() {
         return dockerVolumesRoot().isPresent();
     }
 
-    /// Docker's directory may have become Panal's, or a link to it.
+    /// Returns the parent directory of Docker's volumes. Returns empty if there is none, or if Panal uses the same
+    /// directory, directly or through a symlink.
     private Optional<Path> dockerVolumesRoot() {
         return docker.volumesRoot().filter(root -> {
             try {
@@ -131,7 +152,7 @@ public final class VolumeCarrier {
         });
     }
 
-    /// The named volumes of which Docker has files and Panal has none, in order.
+    /// Returns the sorted names of the named volumes that have files in Docker and none in Panal.
     public List<String> listUncarried() {
         Optional<Path> root = dockerVolumesRoot();
         if (root.isEmpty()) {
@@ -145,6 +166,8 @@ public final class VolumeCarrier {
                 .toList();
     }
 
+    /// Checks that a volume's files are not still in Docker, unless the labels say to ignore Docker.
+    ///
     /// @throws IOException if a task would start without the files that Docker has
     public void requireCarried(String name, Map<String, String> labels) throws IOException {
         if (Volumes.isValidName(name)
@@ -154,6 +177,7 @@ public final class VolumeCarrier {
         }
     }
 
+    /// Returns whether Docker has files for a volume, while Panal's volume is missing, or is empty and not pinned.
     private boolean isUncarried(Path root, String name) {
         try {
             if (DockerHost.state(findDockerData(root, name)) != State.FILLED) {
@@ -168,7 +192,8 @@ public final class VolumeCarrier {
         }
     }
 
-    /// Where Docker has the files for a name: a volume may have gone back under another one.
+    /// Returns Docker's data directory for a volume name. The directory has another name if the volume was renamed
+    /// when carried back to Docker.
     private Path findDockerData(Path root, String name) throws IOException {
         Path same = data(root, name);
         return DockerHost.state(same) == State.CARRIED
@@ -196,7 +221,10 @@ public final class VolumeCarrier {
         }
     }
 
-    /// @param request empty asks for the list
+    /// Hands a volume over, or lists Docker's volumes and standalone containers. A failure is returned in the
+    /// response.
+    ///
+    /// @param request the handover; empty to get the lists
     public Response respond(Optional<Carry> request) throws InterruptedException {
         try {
             return request.isEmpty()
@@ -207,12 +235,14 @@ public final class VolumeCarrier {
         }
     }
 
+    /// Lists Docker's containers that belong to no service. Returns an empty list if dockerd is not found.
     private List<DockerContainer> listContainers() throws IOException {
         Optional<DockerEngine> engine = hasDocker() ? docker.engine() : Optional.empty();
         return engine.isEmpty() ? List.of() : engine.get().listPlainContainers();
     }
 
-    /// Anonymous volumes without a container come last.
+    /// Lists at most [#LISTED_MAX] of Docker's volumes, each with state, containers and any obstacle to a
+    /// handover. Anonymous volumes without a container come last.
     private List<DockerVolume> list() throws IOException {
         Optional<Path> root = dockerVolumesRoot();
         if (root.isEmpty()) {
@@ -280,7 +310,9 @@ public final class VolumeCarrier {
         }
     }
 
-    /// @return false if it was there already
+    /// Validates and executes a handover of a volume, and then reports the change to the leader. Idempotent.
+    ///
+    /// @return false if the volume was already on the requested side
     private boolean carry(Carry carry) throws IOException, InterruptedException {
         for (String name : List.of(carry.name(), carry.newName())) {
             if (!Volumes.isValidName(name)) {
@@ -313,7 +345,11 @@ public final class VolumeCarrier {
         return isChanged;
     }
 
+    /// The part of a volume's handover that runs under the lock, after Docker has been queried.
     private interface PreparedMove {
+        /// Moves the volume's directory.
+        ///
+        /// @return false if the volume was already on the requested side
         boolean run() throws IOException;
     }
 
@@ -327,7 +363,8 @@ public final class VolumeCarrier {
         if (known.isPresent()) {
             requireLocalUnder(root, known.get());
             labels.putAll(labelsFor(carry.newName(), known.get().labels()));
-            // A deployer's service mounts only volumes of its stack, and an anonymous one does not name that.
+            // A deployer's service may mount only volumes of the same stack, and an anonymous volume has no stack
+            // label.
             requireStoppedContainers(engine.orElseThrow(), name).stream()
                     .map(DockerVolume.User::stack)
                     .filter(stack -> Volumes.isAnonymous(name) && carry.newName().startsWith(stack + "_"))
@@ -336,7 +373,8 @@ public final class VolumeCarrier {
         return () -> moveToPanal(from, carry.newName(), labels);
     }
 
-    /// `docker volume prune` deletes what has the label of an anonymous volume.
+    /// Returns the labels for a carried volume. A volume with a real name loses the label for anonymous volumes,
+    /// because `docker volume prune` deletes volumes with that label.
     private static Map<String, String> labelsFor(String name, Map<String, String> labels) {
         Map<String, String> kept = new TreeMap<>(labels);
         if (!Volumes.isAnonymous(name)) {
@@ -345,7 +383,9 @@ public final class VolumeCarrier {
         return kept;
     }
 
-    /// @throws IOException if one of the volume's containers runs
+    /// Returns the Docker containers that mount a volume, all of which must be stopped.
+    ///
+    /// @throws IOException if any of the containers runs
     private static List<DockerVolume.User> requireStoppedContainers(DockerEngine engine, String name) throws IOException {
         List<DockerVolume.User> containers = engine.containersByVolume().getOrDefault(name, List.of());
         throwIfPresent(containers.stream()
@@ -370,7 +410,7 @@ public final class VolumeCarrier {
         volumes.exchangeWithDocker(name, labels, from, to -> {
             renames.rename(from, to);
             try {
-                // Docker may have started a container since the last look. From now on it cannot.
+                // Docker may have started a container since the last check. After the rename, that is impossible.
                 renames.requireNotMounted(to);
             } catch (IOException used) {
                 renames.rename(to, from);
@@ -421,7 +461,7 @@ public final class VolumeCarrier {
         try {
             volumes.exchangeWithDocker(name, Map.of(), to, from -> renames.rename(from, to));
             try {
-                // Panal may have started a container since the last look. From now on it cannot.
+                // Panal may have started a container since the last check. After the rename, that is impossible.
                 users.requireNoRunningContainer(name);
             } catch (IOException used) {
                 renames.rename(to, data(volumes.root(), name));

@@ -1,7 +1,7 @@
-/// Hands volumes over between a Docker and a Panal on one server.
+/// Hands volumes over between Docker and Panal on the same server, which is called carrying.
 ///
-/// **Invariant:** The files change sides in one `rename`, which replaces at most an empty directory. So they are
-/// whole on exactly one side at every moment.
+/// **Invariant:** the files change sides in a single atomic `rename`, which replaces at most an empty directory.
+/// So the files are complete on exactly one side at every moment.
 @NullMarked
 package io.panal.volumes.docker;
 

@@ -18,16 +18,20 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/// Makes and checks the backups that orders ask for. The volumes of one run share a job.
+/// Runs the backups and backup checks that the leader's orders request, as background jobs. All volumes of the
+/// same run share a job.
 final class BackupJobs {
     private final VolumeCopies copies;
     private final VolumeBackups backups;
     private final VolumeRestores restores;
     private final Runnable onJobEnded;
     private final Map<String, Run> runs = new ConcurrentHashMap<>();
+    /// The IDs of the runs that may not pause containers yet, because of a disruption budget.
     private volatile Set<String> awaitingBudget = Set.of();
 
-    /// @param results the results, by the volumes' names; filled before the job ends
+    /// The background job of a backup run, with the orders of the run's volumes.
+    ///
+    /// @param results the result of each volume by name, which is filled before the job ends
     private record Run(VolumeJob job, List<VolumeOrder> orders, Map<String, VolumeReports.OrderStatus> results) {
         boolean sharesVolumeWith(List<VolumeOrder> others) {
             return orders.stream()
@@ -49,8 +53,10 @@ final class BackupJobs {
         this.onJobEnded = onJobEnded;
     }
 
-    /// Begins the runs whose volumes are all here, once the runs before them have ended. Cancels all others.
+    /// Starts each ordered run whose volumes are all ready on this node, once earlier runs of the same volumes
+    /// have ended. Cancels all other runs.
     ///
+    /// @param isKept whether an order's volume is ready on this node
     /// @return the results so far
     List<VolumeReports.Report> reconcile(List<VolumeOrder> orders, Predicate<VolumeOrder> isKept) {
         Map<String, List<VolumeOrder>> desired = new TreeMap<>();

@@ -12,9 +12,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// Keeps the swarm's records right when a volume comes from Docker or goes there. For the swarm, going is a removal.
+/// Keeps the swarm's records of pinned volumes consistent when a volume is handed over from or to Docker. For the
+/// swarm, a move to Docker is a removal.
 ///
-/// @param orders empty until a leader has sent some
+/// @param orders the source of this node's volume orders; empty until a leader has sent any
 record CarriedPins(VolumeCopies copies, Supplier<Optional<List<VolumeOrder>>> orders, VolumeKeeper keeper)
         implements VolumeCarrier.Pins {
     @Override

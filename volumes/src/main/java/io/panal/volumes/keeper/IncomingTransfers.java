@@ -23,11 +23,13 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 
-/// Makes the copy of a transfer on its target.
+/// Creates the copy of a volume on the target node of a transfer: from another node, from a backup, or from a
+/// local copy.
 final class IncomingTransfers {
     private static final System.Logger LOG = System.getLogger(IncomingTransfers.class.getName());
 
-    /// Long enough for the source's daemon to start again.
+    /// The time for which connecting to the source node is retried, long enough for a restart of the source's
+    /// daemon.
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(20);
 
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
@@ -37,7 +39,8 @@ final class IncomingTransfers {
     private final VolumeCopies copies;
     private final VolumeRestores restores;
 
-    /// A drain may begin hundreds of moves. Last passes do not wait, because their services are stopped.
+    /// Limits the concurrent first copy passes, because a drain may start hundreds of moves. Last passes are not
+    /// limited, because their services are stopped.
     private final Semaphore firstPassPermits = new Semaphore(2, true);
 
     IncomingTransfers(KeeperHost host, VolumeCopies copies, VolumeRestores restores) {
@@ -46,7 +49,8 @@ final class IncomingTransfers {
         this.copies = copies;
     }
 
-    /// The work of one phase. It may be repeated after any interruption.
+    /// Executes the ordered phase of a volume transfer on the target node, and returns the completion status.
+    /// Idempotent, even after an interruption.
     VolumeReports.OrderStatus receive(VolumeOrder order, VolumeOrder.Receive receive, Consumer<VolumeReports.OrderStatus> statusListener)
             throws IOException, InterruptedException {
         Path incoming = copies.incoming(order.volume(), receive.transfer());
@@ -69,6 +73,7 @@ final class IncomingTransfers {
         return new VolumeReports.Copied(receive.transfer(), receive.phase(), new Volume.Progress(0, 0, true));
     }
 
+    /// Pulls the images of the volume's services, and makes the first copy from the transfer's source.
     private void runFirstPhase(VolumeOrder order, VolumeOrder.Receive receive, Path incoming, Progress progress)
             throws IOException, InterruptedException {
         for (TaskImage image : receive.images()) {

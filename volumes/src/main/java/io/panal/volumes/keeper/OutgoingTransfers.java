@@ -24,7 +24,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Sends this node's volumes to the targets of their moves. Thread-safe.
+/// Sends this node's volumes to the target nodes of volume moves. Thread-safe.
 final class OutgoingTransfers {
     private static final System.Logger LOG = System.getLogger(OutgoingTransfers.class.getName());
 
@@ -32,7 +32,7 @@ final class OutgoingTransfers {
     private final VolumeBackups backups;
     private final Map<Path, Transfer> transfers = new ConcurrentHashMap<>();
 
-    /// What a target asks for.
+    /// A target node's request for a copy pass of a volume, sent as `VOLUME TRANSFER PASS`.
     record Request(Id<Volume> volume, String transfer, Pass pass) {
         private static final Pattern FORM = Pattern.compile("(\\w+) (\\w+) (FIRST|LAST)");
 
@@ -49,7 +49,8 @@ final class OutgoingTransfers {
         }
     }
 
-    /// One move of one volume. A new connection ends the one before, whose other end has given up.
+    /// The sending side of a single volume's move, across passes and retries. A new connection closes the previous
+    /// connection, which the target has abandoned.
     private static final class Transfer {
         private final VolumeSender sender;
         private final ReentrantLock passLock = new ReentrantLock();
@@ -84,8 +85,11 @@ final class OutgoingTransfers {
         this.copies = copies;
     }
 
-    /// @param order allows the request
-    /// @throws IOException if a container runs with the volume that would not follow it
+    /// Prepares the requested copy pass, and returns the action that streams the pass to the target.
+    ///
+    /// @param order the leader's order that allows the request
+    /// @throws IOException if a standalone container, which would not follow the volume, runs with the volume; for
+    ///     the last pass, if any container does
     VolumeKeeper.VolumeStream respond(VolumeOrder order, Request request) throws IOException {
         String name = order.name();
         copies.requireNoRunningContainer(
@@ -106,9 +110,9 @@ final class OutgoingTransfers {
         return transfers.containsKey(scratch);
     }
 
-    /// Ends all other moves, without waiting.
+    /// Ends all moves that are no longer desired, without waiting.
     ///
-    /// @param desired directories of [VolumeCopies#outgoing]
+    /// @param desired the scratch directories of the moves to keep, from [VolumeCopies#outgoing]
     void cancelAllExcept(Set<Path> desired) {
         transfers.forEach((scratch, sending) -> {
             if (!desired.contains(scratch) && transfers.remove(scratch, sending)) {

@@ -27,12 +27,14 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Renews, hands over and deletes the standbys that this node keeps. A standby has one job at a time.
+/// Updates, promotes and deletes the standby replicas that this node keeps of other nodes' volumes. A standby has
+/// at most one such job at a time.
 final class StandbyJobs {
     private static final System.Logger LOG = System.getLogger(StandbyJobs.class.getName());
     private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
     private static final Duration PULL_RETRY_DELAY = Duration.ofSeconds(30);
-    /// Somebody may prune an image, but registries count the questions about a tag.
+    /// The interval at which the images for a standby's services are pulled again. A user may prune an image, but
+    /// registries count each request for a tag.
     private static final Duration PULL_INTERVAL = Duration.ofMinutes(30);
 
     private final KeeperHost host;
@@ -42,18 +44,28 @@ final class StandbyJobs {
     private final Map<String, Run<Goal>> runs = new ConcurrentHashMap<>();
     private final Map<String, Run<Set<TaskImage>>> pulls = new ConcurrentHashMap<>();
 
+    /// The operation that the leader's orders currently require for a standby.
     private sealed interface Goal {
+        /// Returns the volumes of the standby to which the operation applies.
         List<Id<Volume>> volumes();
     }
 
+    /// Prepares a standby's copies to become the volumes in a failover, by completing and verifying the last
+    /// replication round.
     private record Promote(List<Id<Volume>> volumes) implements Goal {}
 
+    /// Deletes a standby's copies of the listed volumes.
     private record Delete(List<Id<Volume>> volumes) implements Goal {}
 
+    /// Receives a replication round from the node that owns the volumes.
+    ///
+    /// @param isLast whether the round is the final round of a handover
     private record Replicate(List<Id<Volume>> volumes, long round, VolumeOrder.FromNode source, boolean isLast)
             implements Goal {}
 
-    /// @param earlier the failure of the attempt before, which stands until this one has ended
+    /// A background job of a standby, with the job's goal and age.
+    ///
+    /// @param earlier the failure of the previous attempt, which is reported until this attempt has ended
     private record Run<T>(T goal, VolumeJob job, Stopwatch age, Optional<VolumeReports.Failed> earlier) {
         Optional<VolumeReports.Failed> failure() {
             return job.status().isEmpty()
@@ -73,7 +85,8 @@ final class StandbyJobs {
         this.onJobEnded = onJobEnded;
     }
 
-    /// Why the standby that an order makes the volume is not ready for that; empty if it is, or if there is none.
+    /// Returns the reason why the standby that an order promotes to the volume is not ready yet. Returns empty if
+    /// the standby is ready, or the order promotes no standby.
     Optional<String> findPromotionDelay(VolumeOrder order) {
         if (!(order.role() instanceof VolumeOrder.Own ownership)) {
             return Optional.empty();
@@ -89,7 +102,8 @@ final class StandbyJobs {
                 .orElse("its standby finishes its last round"));
     }
 
-    /// Begins what the orders ask for, and cancels all else.
+    /// Starts the standby jobs and image pulls that the orders require, cancels all others, and returns the
+    /// reports for the leader.
     List<VolumeReports.Report> reconcile(List<VolumeOrder> orders) {
         Map<String, List<VolumeOrder>> groups = new TreeMap<>();
         Stream.concat(runs.keySet().stream(), pulls.keySet().stream()).forEach(id -> groups.put(id, new ArrayList<>()));
@@ -168,7 +182,10 @@ final class StandbyJobs {
                                 volumes(group, VolumeOrder.KeepStandby.class), keep.round(), source, keep.isLast())));
     }
 
-    /// @return the run for this goal; empty while the one before it ends
+    /// Ensures that a standby's job matches the goal: keeps a matching job, cancels a job with another goal, and
+    /// starts a new job when due.
+    ///
+    /// @return the run for this goal; empty without a goal, or while the previous job is ending
     private <T> Optional<Run<T>> ensureJob(
             Map<String, Run<T>> all, String id, Optional<T> goal, Function<T, VolumeJob.Operation> work) {
         Optional<Run<T>> last = Optional.ofNullable(all.get(id));
@@ -189,7 +206,8 @@ final class StandbyJobs {
     private static boolean isDueAgain(Run<?> run) {
         return run.isOver()
                 && switch (run.goal()) {
-                    // The leader orders the next round; one without news was cancelled.
+                    // The leader orders the next round. Only a cancelled round, which has no result, is repeated
+                    // here.
                     case Replicate _ -> run.job().status().isEmpty();
                     case Goal _ -> run.age().hasReached(RETRY_DELAY);
                     default -> run.age().hasReached(run.failure().isPresent() ? PULL_RETRY_DELAY : PULL_INTERVAL);
@@ -228,7 +246,8 @@ final class StandbyJobs {
         return statuses;
     }
 
-    /// Returns the ids of the volumes of which a standby has a whole copy.
+    /// Returns the IDs of the volumes of which a standby has a complete copy; empty if the standby's state is
+    /// unreadable.
     private Set<String> readCompleteVolumes(String id) {
         try {
             return copies.standby(id).completeVolumes();
@@ -238,7 +257,8 @@ final class StandbyJobs {
         }
     }
 
-    /// Only the news of a round reach the leader; the disk shows what the others have done.
+    /// Replicates, promotes or deletes a standby. Only the result of a replication round reaches the leader; the
+    /// outcome of the other goals is read from the disk.
     private VolumeReports.OrderStatus executeGoal(String id, Goal goal) throws IOException, InterruptedException {
         return switch (goal) {
             case Replicate renew -> receiveRound(id, renew);
@@ -309,7 +329,8 @@ final class StandbyJobs {
         return news;
     }
 
-    /// Whether a job may write to a directory of [VolumeCopies#incoming].
+    /// Returns whether a running job may write to the given directory, which is a path from
+    /// [VolumeCopies#incoming].
     boolean uses(Path place) {
         return runs.entrySet().stream()
                 .anyMatch(run -> !run.getValue().isOver()

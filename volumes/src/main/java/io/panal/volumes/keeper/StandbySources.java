@@ -33,17 +33,19 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Sends rounds of this node's volumes to their standbys. Thread-safe.
+/// Sends replication rounds of this node's volumes to the nodes that keep the standby replicas. Thread-safe.
 final class StandbySources {
     private static final Pattern REQUEST = Pattern.compile("(\\w+) (\\d{1,18}) (FINAL )?ROUND");
 
-    /// Marks the key under which a rescue keeps its lock apart from that of the regular rounds.
+    /// The suffix of the map key under which a rescue round, the final round from a faulty node, has a lock
+    /// separate from the regular rounds.
     private static final String RESCUE_KEY_SUFFIX = " rescue";
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     private static final Duration THAW_TIMEOUT = Duration.ofSeconds(5);
-    /// How long the standby's node waits for this one to get the same orders.
+    /// The time for which a standby's request waits until this node has received the matching orders.
     private static final Duration ORDER_TIMEOUT = Duration.ofSeconds(20);
-    /// The standby's node may begin a round again, but cannot keep the tasks paused that way.
+    /// Limits the pauses of the tasks for a single round, so that a standby's node cannot keep the tasks paused by
+    /// restarting the round.
     private static final int PAUSES_MAX = 6;
 
     private final VolumeCopies copies;
@@ -51,25 +53,29 @@ final class StandbySources {
     private final Map<String, ReplicationState> standbys = new ConcurrentHashMap<>();
     private volatile List<ServedVolume> served = List.of();
 
+    /// A local volume whose order allows replication to a standby.
     private record ServedVolume(VolumeOrder order, VolumeOrder.ServeStandby serve) {}
 
-    /// What lasts between rounds. A new connection ends the one before, whose other end has given up.
+    /// The source's state for a standby that lasts between rounds. A new connection cancels the previous
+    /// connection, which the other node has abandoned.
     private static final class ReplicationState {
         private final RoundMemory memory = new RoundMemory();
         private final ReentrantLock roundLock = new ReentrantLock();
         private final AtomicReference<Optional<OutgoingRound>> latest = new AtomicReference<>(Optional.empty());
-        /// The epoch of the sums in each directory that this daemon has filled.
+        /// The volume epoch of the cached checksums in each scratch directory that this daemon has filled.
         private final Map<Path, Long> scratchEpochs = new HashMap<>();
 
         private long pausedRound;
         private int pauses;
     }
 
-    /// What the standby's node asks for.
+    /// A request from a standby's node for a replication round.
     ///
+    /// @param standby the standby's ID
     /// @param isLast whether the round ends a handover
     record Request(String standby, long round, boolean isLast) {
-        /// @return empty for another kind of request
+        /// Parses `STANDBY NUMBER ROUND` or `STANDBY NUMBER FINAL ROUND`, and returns empty for another kind
+        /// of request.
         static Optional<Request> parse(String text) {
             Matcher parts = REQUEST.matcher(text);
             return parts.matches()
@@ -87,9 +93,9 @@ final class StandbySources {
         this.backups = backups;
     }
 
-    /// Ends the rounds that these orders do not allow, without waiting.
+    /// Adopts new orders, and cancels the replication rounds that the orders do not allow, without waiting.
     ///
-    /// @param readyOrders the orders of the volumes that are here
+    /// @param readyOrders the orders of the volumes that are ready on this node
     void updateOrders(List<VolumeOrder> readyOrders) {
         served = readyOrders.stream()
                 .flatMap(order -> order.role() instanceof VolumeOrder.Own ownership
@@ -106,7 +112,8 @@ final class StandbySources {
         });
     }
 
-    /// Ends all rounds, and waits a while for their tasks to be thawed: the next daemon may be long in coming.
+    /// Cancels all rounds, and waits up to 5 s for paused tasks to be resumed, because the next daemon may not
+    /// start soon.
     void close() {
         updateOrders(List.of());
         Deadline end = Deadline.after(THAW_TIMEOUT);
@@ -125,7 +132,10 @@ final class StandbySources {
         return copies.outgoing(volume.order().volume(), volume.serve().standby());
     }
 
-    /// @throws IOException if no order allows the request
+    /// Waits for an order that allows a standby's request, and returns the action that streams the replication
+    /// round.
+    ///
+    /// @throws IOException if no order allows the request in time
     VolumeKeeper.VolumeStream respond(Id<Node> target, Request request) throws IOException, InterruptedException {
         Predicate<ServedVolume> isRequested = volume -> volume.serve().standby().equals(request.standby())
                 && volume.serve().to().equals(target)
@@ -147,6 +157,8 @@ final class StandbySources {
         return response.chargedTo(first.order().name());
     }
 
+    /// Returns whether a request is for the final round from a faulty node, which must not write to the local
+    /// disk.
     private static boolean isRescue(ServedVolume volume, Request request) {
         return request.isLast() && volume.serve().handover().equals(Optional.of(VolumeOrder.HandoverRound.RESCUE));
     }
@@ -162,6 +174,8 @@ final class StandbySources {
                 "the volume's node lacks the volume, or the order to send it: check its connection to the managers");
     }
 
+    /// Supplies a [RoundSender] with volumes, memory and pauses for a single replication round, as far as the
+    /// current orders allow.
     private final class OutgoingRound implements RoundSender.Source {
         private final List<VolumeOrder> volumes = new CopyOnWriteArrayList<>();
         private final ReplicationState standby;
@@ -212,6 +226,8 @@ final class StandbySources {
             return served.stream().anyMatch(isRequested) && areAllVolumesServed(_ -> true);
         }
 
+        /// Returns whether each volume of this round still has an order with the same epoch that passes the
+        /// test.
         private boolean areAllVolumesServed(Predicate<ServedVolume> test) {
             return volumes.stream()
                     .allMatch(order -> served.stream()
@@ -220,7 +236,7 @@ final class StandbySources {
                                     && candidate.order().epoch() == order.epoch()));
         }
 
-        /// Closing may wait for a writer.
+        /// Cancels the round by closing the socket on another thread, because closing may block on a writer.
         void cancel() {
             Thread _ = Thread.ofVirtual().name("standby-cancel").start(() -> Acceptor.closeQuietly(socket));
         }

@@ -34,10 +34,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// This node's copies of pinned volumes on its disk. Each change survives a power failure wholly or not at all.
+/// Manages the copies of pinned volumes on this node's disk. Each change is atomic, even across a power failure.
 ///
-/// Beside a volume's files, `claim` says which volume of the swarm and which epoch they are. Under the parent of all
-/// volumes, `.incoming` has the copies of transfers, and `.removed` names the volumes that users have removed.
+/// Beside a volume's files, the file `claim` records the swarm's volume ID and the ownership epoch. Under the
+/// parent of all volumes, `.incoming` holds the copies of transfers, and `.removed` names the volumes that users
+/// have removed.
 public final class VolumeCopies {
     private static final System.Logger LOG = System.getLogger(VolumeCopies.class.getName());
     private static final Duration RETENTION = Duration.ofDays(1);
@@ -45,30 +46,37 @@ public final class VolumeCopies {
             DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
     private static final String EXPIRY_FILE = "expiry";
     private static final String COMPLETE_MARKER = "whole";
-    /// Has the last round of each standby, whose copies are in `.incoming`.
+    /// The directory with a state file for each standby, which records the last replication round. The standby's
+    /// copies are in `.incoming`.
     private static final String STANDBYS_DIRECTORY = ".standbys";
 
-    /// Has the inode of a volume's directory, from when that was seen with files.
+    /// The marker file that holds the inode number of a volume's data directory, from when the directory was seen
+    /// with files.
     private static final String FILLED_MARKER = "filled";
 
     private final Volumes volumes;
     private final KeeperHost host;
     private final Id<Node> node;
 
-    /// Counts only under this name and for this node: a host that joins again is another node.
+    /// The content of the file that ties a local volume to a pinned volume of the swarm and an ownership epoch. A
+    /// claim is valid only under this volume name and on this node; a host that joins again is another node.
     record Claim(Id<Node> node, Id<Volume> volume, String name, long epoch) {}
 
-    /// Counts only under this name, because it is written before the volume gets it.
+    /// The time at which the old copy of a moved volume is deleted. The record is valid only for a volume with
+    /// this name, because the record is written before the volume is renamed.
     private record Expiry(String name, Instant at) {}
 
-    /// @param node this one
+    /// Creates the accessor for the copies in the host's volume store.
+    ///
+    /// @param node the ID of this node
     VolumeCopies(KeeperHost host, Id<Node> node) {
         this.volumes = host.volumes();
         this.host = host;
         this.node = node;
     }
 
-    /// Lets containers use all volumes again, after this node has left its swarm.
+    /// Removes the frozen marker of every volume, so that containers can use all volumes after this node has left
+    /// the swarm.
     public static void thawAll(Volumes volumes) throws IOException {
         for (String name : names(volumes.root())) {
             new DurableFile(Volumes.frozenMark(volumes.root().resolve(name).resolve("_data"))).remove();
@@ -83,7 +91,7 @@ public final class VolumeCopies {
                 .toList();
     }
 
-    /// The directory of a volume's files.
+    /// Returns the directory `_data`, which holds a volume's files.
     Path data(String name) {
         return data(volumes, name);
     }
@@ -100,7 +108,7 @@ public final class VolumeCopies {
         return new DurableFile(volumes.root().resolve(".removed").resolve(volume + "-" + epoch));
     }
 
-    /// Where the copy of a transfer is made, as `_data`.
+    /// Returns the staging directory in which a transfer or a standby builds a volume's copy as `_data`.
     Path incoming(Id<Volume> volume, String transfer) {
         return volumes.root().resolve(".incoming").resolve(volume + "-" + transfer);
     }
@@ -109,7 +117,7 @@ public final class VolumeCopies {
         return new StandbyCopy(volumes.root().resolve(STANDBYS_DIRECTORY).resolve(id), volume -> incoming(new Id<>(volume), id));
     }
 
-    /// The room for standbys.
+    /// Returns the disk space that is available for standby replicas, after subtracting the reserve.
     long freeBytes() throws IOException {
         // On a frozen disk, even the attempt to create an existing directory waits.
         FileStore disk = Files.getFileStore(
@@ -117,25 +125,27 @@ public final class VolumeCopies {
         return Math.max(0, disk.getUsableSpace() - DiskSpacePolicy.OF_STANDBY.reserveBytes(disk));
     }
 
-    /// For the files that sending a volume needs.
+    /// Returns the scratch directory for sending a volume in a transfer or to a standby.
     Path outgoing(Id<Volume> volume, String transfer) {
         return volumes.root().resolve(".outgoing").resolve(volume + "-" + transfer);
     }
 
-    /// Returns the directory that replaces one of [#outgoing] while the disk takes no writes.
+    /// Returns the directory in the exec-root that replaces a scratch directory from [#outgoing] while the disk
+    /// rejects writes.
     Path offDisk(Path outgoing) {
         return host.execRoot().resolve("outgoing").resolve(outgoing.getFileName());
     }
 
-    /// Returns why the disk of the volumes refuses writes; empty if it does not.
+    /// Makes a test write on the volumes' disk, and returns the error message, or empty if the write succeeds.
     Optional<String> findWriteFailure() throws IOException {
         return SingleUseThread.run(() -> WriteProbe.findFailure(volumes.root()));
     }
 
-    /// Returns whether a volume that has failed over to this node is still as its standby's last round left it.
+    /// Returns whether a volume that has failed over to this node is unchanged since the standby's last
+    /// replication round.
     ///
-    /// @param isLast whether the result must stay true
-    /// @throws IOException if it must, and a container runs with the volume
+    /// @param isLast whether this is the final check, whose result must stay true
+    /// @throws IOException if a container runs with the volume during the final check
     boolean isUnwritten(VolumeOrder order, boolean isLast) throws IOException {
         String name = order.name();
         if (isLast) {
@@ -156,6 +166,7 @@ public final class VolumeCopies {
                         claim.node().equals(node) && claim.name().equals(name) && Files.isDirectory(data(name)));
     }
 
+    /// Reads the on-disk state of an order's volume, from which [VolumeCustody] chooses the next step.
     VolumeCustody.LocalState inspectLocalCopy(VolumeOrder order) throws IOException {
         String arrival = order.role() instanceof VolumeOrder.Own ownership ? ownership.arrival() : "";
         Volume.Content content = content(order.name());
@@ -172,8 +183,11 @@ public final class VolumeCopies {
                 epoch > 0 && hasVanished(order.name(), content));
     }
 
-    /// Notes that a volume has files. Later, only its containers may have deleted the last of them: otherwise its disk
-    /// is not mounted, or somebody has made a mistake.
+    /// Returns whether a volume that once had files is now empty without explanation, and records when a volume
+    /// has files.
+    ///
+    /// Only the volume's own containers may delete the last file. Otherwise the disk is not mounted, or a user has
+    /// made a mistake.
     private boolean hasVanished(String name, Volume.Content content) throws IOException {
         DurableFile mark = file(name, FILLED_MARKER);
         byte[] inode =
@@ -197,7 +211,8 @@ public final class VolumeCopies {
         return true;
     }
 
-    /// A start is noted a moment after the program has begun.
+    /// Returns whether a container was running at a time. Allows 5 s before the recorded start, which is taken
+    /// shortly after the program has begun.
     private static boolean wasRunningAt(Container container, Instant time) {
         return switch (container.state()) {
             case ContainerState.Created _ -> false;
@@ -208,7 +223,8 @@ public final class VolumeCopies {
         };
     }
 
-    /// Looks at the pinned volumes of a container, as long as that exists.
+    /// Checks whether a container has emptied its pinned volumes, while the container still exists as evidence.
+    /// Such a volume is later not reported as missing.
     void recordEmptiedVolumes(Container container) {
         for (String name : Volumes.sources(container)
                 .map(source -> Volumes.nameOf(Path.of(source)))
@@ -237,13 +253,14 @@ public final class VolumeCopies {
         return Directories.isEmpty(data(volumes, name)) ? Volume.Content.EMPTY : Volume.Content.FILLED;
     }
 
-    /// The names of this node's volumes, without the anonymous ones.
+    /// Returns the names of this node's volumes, except anonymous volumes.
     List<String> listNamedVolumes() throws IOException {
         return names(volumes.root()).stream()
                 .filter(name -> !Volumes.isAnonymous(name))
                 .toList();
     }
 
+    /// Creates the local volume if missing, and records the volume as this node's copy for the order's epoch.
     void claim(VolumeOrder order) throws IOException {
         host.create(order.name(), order.labels());
         file(order.name(), EXPIRY_FILE).remove();
@@ -255,7 +272,7 @@ public final class VolumeCopies {
         return Codec.JSON.write(new Claim(node, order.volume(), order.name(), order.epoch()));
     }
 
-    /// The copy of a transfer is verified and on the disk.
+    /// Marks the copy in a staging directory as verified and synced to disk.
     void markComplete(Path incoming) throws IOException {
         new DurableFile(incoming.resolve(COMPLETE_MARKER)).write(new byte[0]);
     }
@@ -264,7 +281,8 @@ public final class VolumeCopies {
         new DurableFile(incoming.resolve(COMPLETE_MARKER)).remove();
     }
 
-    /// What a crash leaves of it does not count as a copy.
+    /// Deletes a staging or scratch directory. Removes the markers first, so that the remains after a crash do not
+    /// count as a copy.
     void discard(Path directory) throws IOException {
         if (Files.isDirectory(directory)) {
             unmarkComplete(directory);
@@ -277,6 +295,7 @@ public final class VolumeCopies {
         return Files.exists(incoming.resolve(COMPLETE_MARKER));
     }
 
+    /// Makes the staged copy of a transfer the local volume, with a claim for the order's epoch.
     void install(VolumeOrder order, String transfer) throws IOException {
         Path incoming = incoming(order.volume(), transfer);
         new DurableFile(Volumes.claimMark(incoming.resolve("_data"))).save(serializeClaim(order));
@@ -284,17 +303,19 @@ public final class VolumeCopies {
         LOG.log(INFO, () -> "volume arrived name=%s epoch=%d".formatted(order.name(), order.epoch()));
     }
 
+    /// Writes the marker that keeps containers from starting with a volume.
     void freeze(String name) throws IOException {
         new DurableFile(Volumes.frozenMark(data(name))).write(new byte[0]);
     }
 
+    /// Removes the marker that keeps containers from starting with a volume.
     void thaw(String name) throws IOException {
         new DurableFile(Volumes.frozenMark(data(name))).remove();
     }
 
-    /// Waits for containers that are just starting.
+    /// Checks that no matching container runs with a volume, after waiting for containers that are starting.
     ///
-    /// @throws IOException if a container that passes the test runs with the volume
+    /// @throws IOException if a container that matches the filter runs with the volume
     void requireNoRunningContainer(String name, Predicate<Container> filter) throws IOException {
         requireNoRunningContainer(host, name, filter);
     }
@@ -330,14 +351,16 @@ public final class VolumeCopies {
                 .toList();
     }
 
-    /// Whether a volume was set aside with data that its successor may lack.
+    /// Returns whether a name has the form `NAME.replaced-TIME`, which marks a copy that was set aside with data
+    /// that the current volume may lack.
     public static boolean isReplaced(String name) {
         return name.matches(".+\\.replaced-\\d{8}-\\d{6}x*");
     }
 
-    /// Renames a volume to `NAME.moved-TIME` or `NAME.replaced-TIME`. Deletes it instead if it is empty.
+    /// Renames a volume to `NAME.moved-TIME` or `NAME.replaced-TIME`, or deletes an empty volume.
     ///
-    /// @param isMoved whether to delete it after a day
+    /// @param isMoved whether the volume has moved to another node, so that this copy is deleted after a day
+    /// @throws IOException if a container runs with the volume
     void setAside(String name, boolean isMoved) throws IOException {
         freeze(name);
         requireNoRunningContainer(name, _ -> true);
@@ -361,9 +384,11 @@ public final class VolumeCopies {
                         .formatted(name, next, isMoved ? "for a day" : "until it is removed"));
     }
 
-    /// Deletes a volume. The containers of ended tasks do not hold it: they stay for their logs, and never run again.
+    /// Deletes a volume. The containers of ended tasks are no obstacle, because such containers stay only for
+    /// their logs and never run again.
     ///
-    /// @throws IOException if a task runs with the volume, or a user's container has it, running or not
+    /// @throws IOException if a task runs with the volume, or a standalone container mounts the volume, running or
+    ///     not
     void delete(String name) throws IOException {
         requireNoRunningContainer(name, Container::isOfTask);
         Optional<Container> user =
@@ -375,12 +400,12 @@ public final class VolumeCopies {
         host.remove(name);
     }
 
-    /// A user removes the volume here, so its absence is no loss.
+    /// Records that a user removes a pinned volume on purpose, so that the absence is not reported as data loss.
     void recordRemoval(Claim claim) throws IOException {
         removalMarker(claim.volume(), claim.epoch()).write(new byte[0]);
     }
 
-    /// Deletes a volume that was moved away more than a day ago, unless somebody has put it to use.
+    /// Deletes the old copy of a volume that moved away more than a day ago, unless a container mounts the copy.
     void deleteIfExpired(String name) throws IOException {
         Optional<Expiry> expiry = file(name, EXPIRY_FILE).load().map(bytes -> Codec.JSON.read(bytes, Expiry.class));
         if (expiry.filter(due -> due.name().equals(name) && due.at().isBefore(Instant.now()))
@@ -391,11 +416,12 @@ public final class VolumeCopies {
         }
     }
 
-    /// Deletes what transfers and removals have left. A whole copy stays for a day: the orders may come from a
-    /// leader
-    /// that does not know yet that the copy has become the volume.
+    /// Deletes the staging directories, scratch directories and markers that transfers and removals have left.
     ///
-    /// @param isNeeded for a directory of [#incoming] or [#outgoing]
+    /// A complete copy stays for a day, because the orders may come from a leader that has not yet learnt that the
+    /// copy has become the volume.
+    ///
+    /// @param isNeeded whether a directory from [#incoming] or [#outgoing] is still in use
     void deleteLeftovers(Predicate<Path> isNeeded) throws IOException {
         for (String kind : List.of(".incoming", ".outgoing", ".removed")) {
             for (String name : names(volumes.root().resolve(kind))) {

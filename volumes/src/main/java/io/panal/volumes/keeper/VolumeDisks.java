@@ -14,7 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// Tests whether the file systems of this node's pinned volumes take writes. Only the keeper's thread uses it.
+/// Tests whether the file systems of this node's pinned volumes accept writes. Only the thread of the
+/// [VolumeKeeper] may use this class.
 ///
 /// Each file system has one test at a time, on a platform thread, because a test blocks on a frozen disk.
 final class VolumeDisks {
@@ -22,13 +23,17 @@ final class VolumeDisks {
     private static final Duration RESULT_TIMEOUT = Duration.ofMillis(200);
     private static final Duration STALL_TIMEOUT = Duration.ofSeconds(10);
 
-    /// By device number, or by path if the file system does not tell even that.
+    /// The latest write test of each file system, keyed by device number, or by path if even the device number is
+    /// unreadable.
     private final Map<Object, Probe> probes = new HashMap<>();
 
-    /// @param hasFailed the result of the last test that has ended
+    /// A running or finished test write on a file system.
+    ///
+    /// @param hasFailed whether the last finished test has failed
     private record Probe(Thread thread, Stopwatch age, AtomicBoolean hasFailed) {}
 
-    /// Returns how writes go wrong on a directory's file system; empty if they work.
+    /// Returns whether writes fail or hang on a directory's file system, or empty if writes work. Starts a new
+    /// test when due.
     Optional<Volume.DiskFault> findFault(Path directory) {
         Object device = fileSystemKey(directory);
         Probe probe = probes.get(device);
@@ -43,7 +48,7 @@ final class VolumeDisks {
         return isStalled ? Optional.of(Volume.DiskFault.STALLED) : Optional.empty();
     }
 
-    /// Returns whether a test has not ended yet, so that the next look should follow soon.
+    /// Returns whether a test write is still running, so that the caller should poll again soon.
     boolean isBusy() {
         return probes.values().stream().anyMatch(probe -> probe.thread().isAlive());
     }

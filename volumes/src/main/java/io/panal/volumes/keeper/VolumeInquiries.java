@@ -20,37 +20,45 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 
-/// Answers what only this node knows about a volume: its local copies, and its snapshots if the repository is a
-/// directory.
+/// Responds to a manager's queries for data that only this node has: a volume's local copies, the snapshots in a
+/// local repository directory, and Docker's volumes.
 public record VolumeInquiries(Volumes volumes, Restic.Setup setup, VolumeCarrier carrier) {
+    /// The name that identifies these queries on a connection between nodes.
     public static final String KIND = "volumes";
 
-    /// The newest backups that fit into one message.
+    /// Limits a response to the newest backups that fit into a single message.
     private static final int BACKUPS_MAX = 2000;
 
-    /// What a manager asks.
+    /// A manager's query to a node about volumes, serialized under the simple name of the case.
     @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
     public sealed interface Question {}
 
-    /// @param secret its name, for messages
-    /// @param repository the volume's own repository, in base 64
+    /// Asks for the restic snapshots of a volume.
+    ///
+    /// @param secret the name of the repository's secret, for messages
+    /// @param repository the settings of the volume's own repository, in Base64
     public record Snapshots(String volume, String secret, String repository) implements Question {
+        /// Lists the volume's snapshots by running restic on this node, oldest first.
         public List<Backup> read(Restic.Setup setup) throws IOException, InterruptedException {
             return new RepositorySeries(Repository.fromBase64("secret " + secret, repository), setup)
                     .list(VolumeBackups.tag(volume));
         }
     }
 
+    /// Asks for a node's non-empty copies of a volume, including moved and replaced copies.
     public record Copies(String volume) implements Question {}
 
-    /// See [VolumeCarrier#respond].
+    /// Asks a node to hand a volume over between Docker and Panal, or to list Docker's volumes if `carry` is
+    /// empty. See [VolumeCarrier#respond].
     public record OfDocker(Optional<VolumeCarrier.Carry> carry) implements Question {}
 
-    /// A local volume with files.
+    /// A non-empty local copy of a volume.
     ///
-    /// @param kind `moved`, `replaced`, or empty if it has the volume's own name
-    /// @param writtenAt the latest change of a file
-    /// @param retiredAt the epoch if it has the volume's own name
+    /// @param kind the word `moved` or `replaced` for a copy that was set aside; empty for the copy with the
+    ///     volume's own name
+    /// @param writtenAt the time of the latest change to a file
+    /// @param retiredAt the time at which the copy was set aside; 1970-01-01 for the copy with the volume's own
+    ///     name
     public record Copy(String name, String kind, long sizeBytes, Instant writtenAt, Instant retiredAt) {
         public Copy {
             name = Printable.line(name);
@@ -58,7 +66,10 @@ public record VolumeInquiries(Volumes volumes, Restic.Setup setup, VolumeCarrier
         }
     }
 
-    /// @param error empty if the node has answered
+    /// A node's response to a query about volumes, in which only the requested part is filled.
+    ///
+    /// @param error the error message; empty after success
+    /// @param docker the result of an [OfDocker] query
     public record Response(List<Backup> backups, List<Copy> copies, String error, Optional<VolumeCarrier.Response> docker) {
         public Response {
             backups = List.copyOf(backups);
@@ -66,11 +77,15 @@ public record VolumeInquiries(Volumes volumes, Restic.Setup setup, VolumeCarrier
             error = Printable.line(error);
         }
 
+        /// Returns the result of a query about Docker's volumes.
+        ///
+        /// @throws IOException if the response has no such result
         public VolumeCarrier.Response requireDocker() throws IOException {
             return docker.orElseThrow(() -> new IOException("it said nothing about Docker"));
         }
     }
 
+    /// Executes a manager's query on this node. An I/O failure is returned as the response's error.
     public Response respond(Question question) throws InterruptedException {
         try {
             return switch (question) {

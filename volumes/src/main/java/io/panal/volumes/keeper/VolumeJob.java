@@ -7,24 +7,27 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// Long work on its own thread, with its latest news for the leader.
+/// Runs a long operation on a volume, such as a transfer or a backup, on a virtual thread, and holds the latest
+/// status for the leader.
 final class VolumeJob {
     private static final System.Logger LOG = System.getLogger(VolumeJob.class.getName());
 
     private final Thread thread;
     private volatile Optional<VolumeReports.OrderStatus> status = Optional.empty();
 
-    /// The work itself.
+    /// The long-running operation that a volume job executes.
     interface Operation {
-        /// @param progress receives news before the end
+        /// Executes the operation, and returns the final status for the leader.
+        ///
+        /// @param progress the callback for intermediate statuses
         /// @throws IOException with a message for the user
         VolumeReports.OrderStatus run(Consumer<VolumeReports.OrderStatus> progress) throws IOException, InterruptedException;
     }
 
-    /// Starts the work.
+    /// Starts an operation on a new virtual thread. An exception becomes the status `Failed`.
     ///
-    /// @param id the id of the transfer or backup
-    /// @param onEnded called after the last news
+    /// @param id the ID of the transfer or backup
+    /// @param onEnded the callback to run after the final status is set, or after a cancellation
     VolumeJob(String id, Operation work, Runnable onEnded) {
         thread = Thread.ofVirtual().name("volume-" + id).start(() -> {
             try {
@@ -48,7 +51,7 @@ final class VolumeJob {
         return thread.isAlive();
     }
 
-    /// Returns at once; the work ends soon.
+    /// Interrupts the job's thread, without waiting for the job to end.
     void cancel() {
         thread.interrupt();
     }

@@ -42,31 +42,37 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Makes this node's volumes match the leader's orders, and reports how far that has come.
+/// Reconciles this node's pinned volumes with the leader's orders, and reports the progress.
 ///
-/// One thread goes through all orders in each round. Copies and backups run beside it, and end when their orders do.
+/// A single thread processes all orders in each cycle. Transfers and backups run as background jobs, and are
+/// cancelled when their orders end.
 public final class VolumeKeeper implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(VolumeKeeper.class.getName());
     private static final Duration BUSY_POLL_INTERVAL = Duration.ofSeconds(1);
     private static final Duration IDLE_POLL_INTERVAL = Duration.ofSeconds(10);
 
-    /// A node with many volumes pauses after each round, or constant news would keep one CPU busy with rounds.
+    /// The delay after each cycle for each order beyond [#UNPACED_ORDERS]. On a node with many volumes, constant
+    /// wake-ups would otherwise keep a CPU busy.
     private static final Duration PAUSE_PER_ORDER = Duration.ofMillis(2);
 
+    /// The number of orders up to which cycles follow each other without a delay.
     private static final int UNPACED_ORDERS = 100;
+    /// Limits the number of orders that lengthen the delay after a cycle.
     private static final int PACED_ORDERS_MAX = 1000;
-    /// How long a task waits for its volume, for example until its predecessor has stopped.
+    /// The time for which a task waits for a volume, for example until the previous task has stopped.
     private static final Duration TASK_TIMEOUT = Duration.ofMinutes(2);
 
-    /// How long a target waits for this node to get the same orders.
+    /// The time for which a target node's request waits until this node has received the matching orders.
     private static final Duration TARGET_TIMEOUT = Duration.ofSeconds(20);
 
-    /// More steps than any order needs.
+    /// Limits the [VolumeCustody] steps for an order in a single cycle, with a value above what any order needs.
     private static final int STEPS_MAX = 4;
 
-    /// A move copies so many volumes at once. Each copy has threads and buffers, and a group may have hundreds.
+    /// Limits the volumes that a move copies concurrently. Each copy has threads and buffers, and a group may have
+    /// hundreds of volumes.
     private static final int JOBS_PER_TRANSFER_MAX = 8;
 
+    /// The smallest change of the free disk space that is reported to the leader.
     private static final long FREE_STEP_BYTES = 16 << 20;
 
     private final KeeperHost host;
@@ -88,11 +94,12 @@ public final class VolumeKeeper implements AutoCloseable {
     private Optional<Long> freeBytes = Optional.empty();
     private CycleResult latest = new CycleResult(0, List.of(), Map.of());
 
-    /// Sends a volume to the target of its move.
+    /// Streams a volume's data to the node that has requested a move's copy pass or a standby's replication round.
     public interface VolumeStream {
+        /// Sends the data over the requesting node's connection, and blocks until the pass or round has ended.
         void send(Socket to) throws IOException, InterruptedException;
 
-        /// Returns this response with its memory charged to the owner of a volume.
+        /// Returns a wrapper that charges the memory of the transfer to the account of a volume's owner.
         default VolumeStream chargedTo(String volume) {
             return to -> MemoryOwner.ofVolume(volume).call(() -> {
                 send(to);
@@ -101,13 +108,19 @@ public final class VolumeKeeper implements AutoCloseable {
         }
     }
 
-    /// @param id the id of a transfer
+    /// Identifies the background job for a phase of a volume's transfer.
+    ///
+    /// @param id the transfer's ID
     private record JobKey(Id<Volume> volume, String id, Volume.Phase phase) {}
 
-    /// @param owned what has become of the volumes that this node owns, by their names
+    /// The outcome of a cycle of the reconciliation loop.
+    ///
+    /// @param owned the status of each volume that this node owns, by name
     private record CycleResult(long number, List<VolumeOrder> orders, Map<String, VolumeReports.OrderStatus> owned) {}
 
-    /// @param node this one
+    /// Creates the keeper and starts the background upkeep. Orders are applied only after [#start].
+    ///
+    /// @param node the ID of this node
     public VolumeKeeper(KeeperHost host, VolumeBackups volumeBackups, Id<Node> node, BackupTrials trials, VolumeCarrier carrier) {
         this.carrier = carrier;
         this.host = host;
@@ -121,21 +134,24 @@ public final class VolumeKeeper implements AutoCloseable {
         this.upkeep = new VolumeUpkeep(copies, this::isNeeded, this::wakeUp);
     }
 
-    /// @param leader must not block; drops the message if no session is open
+    /// Starts the reconciliation thread, and begins to serve other nodes' requests for volumes.
+    ///
+    /// @param leader the sender of reports, which must not block, and drops a report if no session is open
     public void start(Consumer<VolumeReports> leader) {
         host.registerKeeper(Optional.of(this));
         carrier.attachSwarm(Optional.of(new CarriedPins(copies, () -> orders, this)));
-        // A round reads the files of each volume, and would hold one of the few carriers of virtual threads meanwhile.
+        // A cycle reads files of each volume, which would block one of the few carrier threads of virtual threads.
         thread = Optional.of(LastingThreads.platform("volumes").start(() -> run(leader)));
     }
 
-    /// The leader of a new session needs all reports again.
+    /// Makes the next cycle send all reports again, which the leader of a new session needs.
     public void onSessionOpened() {
         needsFullReport.set(true);
         wakeUp();
     }
 
-    /// Call this before the agent gets the same orders. Does not block.
+    /// Adopts the leader's latest volume orders, without blocking. Call this method before the agent gets the same
+    /// orders.
     public void onOrders(List<VolumeOrder> next) {
         if (!orders.equals(Optional.of(next))) {
             orders = Optional.of(next);
@@ -143,20 +159,20 @@ public final class VolumeKeeper implements AutoCloseable {
         }
     }
 
-    /// A named volume was created or removed. Does not block.
+    /// Triggers a reconciliation cycle without blocking, for example after a named volume was created or removed.
     public void wakeUp() {
         wakeUps.release();
     }
 
-    /// Call this before a task's container is removed: it may be the only sign that its own program has emptied a
-    /// volume.
+    /// Records whether a task's container has emptied a pinned volume. Call this method before removing the
+    /// container, which may be the only evidence that the application itself deleted the files.
     public void beforeContainerRemoval(String container) {
         host.containers().find(container).ifPresent(copies::recordEmptiedVolumes);
     }
 
-    /// Waits until a task's volumes are here with their present data.
+    /// Waits up to two minutes until a task's volumes are on this node with their current data.
     ///
-    /// @throws IOException if one is not, with the reason for the user
+    /// @throws IOException if a volume is not ready, with a message for the user
     public void awaitVolumes(List<Assignment.Claim> claims) throws IOException, InterruptedException {
         Deadline end = Deadline.after(TASK_TIMEOUT);
         if (claims.isEmpty()) {
@@ -179,8 +195,10 @@ public final class VolumeKeeper implements AutoCloseable {
         }
     }
 
-    /// @param mounts those of a task, with their placeholders filled in
-    /// @throws IOException if Docker still has the files of one
+    /// Checks that none of a task's named local volumes still has to be handed over from Docker.
+    ///
+    /// @param mounts the task's mounts, with templates expanded
+    /// @throws IOException if Docker still has the files of a volume
     public void requireCarried(List<ContainerSpec.Mount> mounts) throws IOException {
         for (ContainerSpec.Mount mount : mounts) {
             if (VolumeUse.isNamedAndLocal(mount)) {
@@ -189,14 +207,16 @@ public final class VolumeKeeper implements AutoCloseable {
         }
     }
 
-    /// A round's report has left when the next round ends.
+    /// Waits up to 20 s until a report of the current state has been sent to the leader. This takes two cycles,
+    /// because a cycle's report has certainly left only when the next cycle ends.
     void awaitReport() throws InterruptedException {
         Deadline end = Deadline.after(TARGET_TIMEOUT);
         CycleResult _ = awaitCycle(_ -> true, end);
         CycleResult _ = awaitCycle(_ -> true, end);
     }
 
-    /// The first round that begins after this call and meets the condition; at the deadline, the last one.
+    /// Returns the result of the first cycle that begins after this call and satisfies the condition, or the
+    /// latest result at the deadline.
     private synchronized CycleResult awaitCycle(Predicate<CycleResult> condition, Deadline end) throws InterruptedException {
         long seen = startedCycles.get();
         wakeUp();
@@ -211,8 +231,11 @@ public final class VolumeKeeper implements AutoCloseable {
         notifyAll();
     }
 
-    /// @param text the target's request
-    /// @throws IOException if no order allows it
+    /// Authorizes another node's request for a copy pass or a replication round, and returns the action that
+    /// streams the data.
+    ///
+    /// @param text the target node's serialized request
+    /// @throws IOException if the request is malformed, or no order allows the request in time
     public VolumeStream respond(Id<Node> target, String text) throws IOException, InterruptedException {
         Optional<StandbySources.Request> renewal = StandbySources.Request.parse(text);
         if (renewal.isPresent()) {
@@ -289,7 +312,8 @@ public final class VolumeKeeper implements AutoCloseable {
         }
     }
 
-    /// Docker does not say when its volumes change, so a server that has it is looked at more often.
+    /// Waits for a wake-up, the end of the pause, or a change in the volumes that are still in Docker. Docker
+    /// sends no notification, so a server with Docker is polled every second.
     private void awaitNextCycle(Duration pause, List<String> inDocker) throws InterruptedException {
         Deadline end = Deadline.after(pause);
         Duration step = carrier.hasDocker() ? BUSY_POLL_INTERVAL : pause;
@@ -306,7 +330,8 @@ public final class VolumeKeeper implements AutoCloseable {
         return carrier.listUncarried().stream().limit(VolumeReports.UNCLAIMED_MAX).toList();
     }
 
-    /// The start and the end of a standby's round are no reason to measure all volumes.
+    /// Returns the parts of an order whose change triggers measuring all volumes. Omits a standby's round, whose
+    /// start and end are no reason to measure.
     private static List<Object> upkeepKey(VolumeOrder order) {
         Object role = switch (order.role()) {
             case VolumeOrder.KeepStandby keep -> keep.standby();
@@ -324,6 +349,7 @@ public final class VolumeKeeper implements AutoCloseable {
         return List.of(order.volume(), order.epoch(), order.labels(), role);
     }
 
+    /// Applies all orders once, starts and cancels the background jobs, and returns the reports for the leader.
     private VolumeReports runCycle(long number, List<VolumeOrder> currentOrders) {
         Map<JobKey, VolumeJob.Operation> desiredJobs = new LinkedHashMap<>();
         Map<String, VolumeReports.OrderStatus> owned = new TreeMap<>();
@@ -354,7 +380,8 @@ public final class VolumeKeeper implements AutoCloseable {
                 reports.stream().limit(VolumeReports.REPORTS_MAX).toList(), unclaimed, freeBytes(), volumesStillInDocker());
     }
 
-    /// Follows the disk only in steps of an eighth, because each change is a report.
+    /// Returns the free disk space to report, or empty if unknown. The value changes only in steps of an eighth,
+    /// because each change causes a report.
     private Optional<Long> freeBytes() {
         try {
             long bytes = copies.freeBytes();
@@ -375,7 +402,10 @@ public final class VolumeKeeper implements AutoCloseable {
                 : Optional.empty();
     }
 
-    /// @return empty if there is nothing to report
+    /// Executes the steps that [VolumeCustody] chooses for an order, until the local copy matches. A failure
+    /// becomes the status `Waiting`.
+    ///
+    /// @return the volume's status; empty if there is nothing to report
     private Optional<VolumeReports.OrderStatus> applyOrder(VolumeOrder order, Optional<Volume.DiskFault> diskFault) {
         Optional<String> delay = standbys.findPromotionDelay(order);
         if (delay.isPresent()) {
@@ -418,14 +448,15 @@ public final class VolumeKeeper implements AutoCloseable {
         }
     }
 
-    /// Returns whether to do without the mark that freezes a volume: a failed disk takes neither the mark nor a
-    /// container's writes.
+    /// Returns whether to skip writing or removing a volume's frozen marker. A failed disk accepts neither the
+    /// marker nor a container's writes.
     private static boolean skipsMark(VolumeCustody.Step step, Optional<Volume.DiskFault> diskFault) {
         return diskFault.equals(Optional.of(Volume.DiskFault.FAILED))
                 && (step == VolumeCustody.Step.FREEZE || step == VolumeCustody.Step.THAW);
     }
 
-    /// Adds the long work that an order asks for to `desiredJobs`.
+    /// Adds the background job that an order requires, a transfer or a failback check, to `desiredJobs`, and
+    /// returns the job's key.
     private Optional<JobKey> planJob(VolumeOrder order, Map<JobKey, VolumeJob.Operation> desiredJobs) {
         if (order.role() instanceof VolumeOrder.Receive receive && receive.phase() != Volume.Phase.STOPPING) {
             var key = new JobKey(order.volume(), receive.transfer(), receive.phase());
@@ -446,7 +477,8 @@ public final class VolumeKeeper implements AutoCloseable {
         });
     }
 
-    /// Work on a volume begins only after the work before it has ended.
+    /// Starts the desired background jobs, and cancels all others. A volume's job starts only after the volume's
+    /// previous job has ended.
     private void reconcileJobs(Map<JobKey, VolumeJob.Operation> desiredJobs) {
         jobs.forEach((key, job) -> {
             if (!desiredJobs.containsKey(key)) {
@@ -468,7 +500,9 @@ public final class VolumeKeeper implements AutoCloseable {
         });
     }
 
-    /// @param unordered gets a report for each of them that is a copy of a pinned volume
+    /// Returns the content state of each local named volume that no order covers, by name.
+    ///
+    /// @param unordered the callback that gets a report for each such volume that is a copy of a pinned volume
     private Map<String, Volume.Content> findUnclaimed(List<VolumeOrder> present, Consumer<VolumeReports.Report> unordered) {
         // A restored swarm may take this node for the standby of a volume that it has taken over since.
         Set<Id<Volume>> ordered = present.stream()
@@ -501,11 +535,14 @@ public final class VolumeKeeper implements AutoCloseable {
                     new VolumeReports.Report(held.volume(), held.epoch(), new VolumeReports.Unordered())));
             return Optional.of(copies.content(name)).filter(content -> content != Volume.Content.NOTHING);
         } catch (IOException damaged) {
-            // A task that needs it then comes here and shows the damage, instead of starting elsewhere without data.
+            // Report an unreadable volume as filled, so that a task is scheduled here and shows the damage,
+            // instead of starting elsewhere without data.
             return Optional.of(Volume.Content.FILLED);
         }
     }
 
+    /// Returns whether an order or a job still uses a staging or scratch directory. Returns true until the first
+    /// orders arrive.
     private boolean isNeeded(Path directory) {
         if (orders.isEmpty()) {
 return true;
@@ -523,7 +560,7 @@ return isUsedByTransfer || isUsedByJob || orders.get().stream().anyMatch(order -
                 });
     }
 
-    /// Why a user may not remove a volume; empty if they may.
+    /// Returns the reason why a user may not remove a local volume, or empty if the swarm has no objection.
     public Optional<String> findRemovalObstacle(String name) throws IOException {
         if (orders.isEmpty()) {
             return copies.readClaim(name)
@@ -549,7 +586,8 @@ return isUsedByTransfer || isUsedByJob || orders.get().stream().anyMatch(order -
                 .findFirst();
     }
 
-    /// A user removes a volume on purpose.
+    /// Records that a user is removing a volume on purpose, so that a pinned volume's absence is not reported as
+    /// data loss.
     public void recordRemoval(String name) throws IOException {
         Optional<VolumeCopies.Claim> claim = copies.readClaim(name);
         if (claim.isPresent()) {
@@ -557,7 +595,8 @@ return isUsedByTransfer || isUsedByJob || orders.get().stream().anyMatch(order -
         }
     }
 
-    /// Ends all work. The next daemon continues it.
+    /// Stops reconciling, and cancels all transfers, backups and replication rounds. The next daemon resumes the
+    /// work.
     @Override
     public void close() {
         host.registerKeeper(Optional.empty());

@@ -17,14 +17,15 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/// Measures this node's pinned volumes, and deletes what has expired. Both can take long, so they have a thread of
-/// their own.
+/// Measures the sizes of this node's pinned volumes, and deletes expired copies and leftovers. Both can take long,
+/// and so run on a separate thread.
 final class VolumeUpkeep {
     private static final System.Logger LOG = System.getLogger(VolumeUpkeep.class.getName());
     private static final Duration SHORTEST_PAUSE = Duration.ofSeconds(2);
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
 
-    /// Measuring takes at most this part of the time.
+    /// The minimum ratio of the pause to the duration of measuring, so that measuring takes at most 1% of the
+    /// time.
     private static final int PAUSE_FACTOR = 100;
 
     private final VolumeCopies copies;
@@ -33,19 +34,21 @@ final class VolumeUpkeep {
     private final Thread thread;
     private volatile List<String> pinned = List.of();
 
-    /// @param isNeeded see [VolumeCopies#deleteLeftovers]
-    /// @param onSizeChanged called when a size has changed
+    /// Starts the upkeep thread.
+    ///
+    /// @param isNeeded whether a staging or scratch directory is still in use; see [VolumeCopies#deleteLeftovers]
+    /// @param onSizeChanged the callback to run when a volume's size has changed
     VolumeUpkeep(VolumeCopies copies, Predicate<Path> isNeeded, Runnable onSizeChanged) {
         this.copies = copies;
         this.thread = LastingThreads.virtual("volume-upkeep").start(() -> run(isNeeded, onSizeChanged));
     }
 
-    /// @return negative if it was not measured yet
+    /// Returns the last measured size of a volume, or -1 if the volume was not measured yet.
     long sizeBytes(String name) {
         return sizes.getOrDefault(name, -1L);
     }
 
-    /// Something has changed, so the next rounds follow quickly.
+    /// Sets the volumes to measure after the orders have changed, and makes the next measurements follow quickly.
     void updateVolumes(List<String> names) {
         pinned = names;
         wakeUps.release();
@@ -71,7 +74,9 @@ final class VolumeUpkeep {
         }
     }
 
-    /// @return how long measuring took
+    /// Measures all pinned volumes, and deletes leftovers and expired copies.
+    ///
+    /// @return the duration of the measuring alone
     private Duration measureAndCleanUp(Predicate<Path> isNeeded, Runnable onSizeChanged) {
         Stopwatch begin = Stopwatch.start();
         List<String> names = pinned;
@@ -79,7 +84,7 @@ final class VolumeUpkeep {
         for (String name : names) {
             runLoggingFailure(() -> {
                 long bytes = FileTrees.sizeBytes(copies.data(name));
-                // Each change is an entry of the log.
+                // Ignore changes of up to 1%, because each reported change becomes an entry of the Raft log.
                 if (Math.abs(bytes - sizeBytes(name)) > sizeBytes(name) / 100) {
                     sizes.put(name, bytes);
                     onSizeChanged.run();
@@ -92,7 +97,9 @@ final class VolumeUpkeep {
         return took;
     }
 
+    /// A file operation of the upkeep, whose failure is only logged.
     private interface Chore {
+        /// Executes the file operation, which the next upkeep cycle retries after a failure.
         void run() throws IOException;
     }
 

@@ -1,7 +1,7 @@
-/// Follows the leader's orders about pinned volumes on this node. Start at [VolumeKeeper].
+/// Executes the leader's orders for the pinned volumes on this node. Start at [VolumeKeeper].
 ///
-/// **Invariant:** a task gets a pinned volume only if the copy here has the order's epoch. No copy is deleted unless a
-/// user has removed the volume, or a day has passed since another node confirmed a verified copy of it.
+/// **Invariant:** a task gets a pinned volume only if the local copy has the order's epoch. No copy is deleted
+/// unless a user has removed the volume, or a day has passed since another node confirmed a verified copy.
 @NullMarked
 package io.panal.volumes.keeper;
 

@@ -11,10 +11,13 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// All that a copy keeps of a file, except its content and its names.
+/// The metadata of a file that a copy preserves: everything except the content and the names.
 ///
-/// @param sizeBytes zero unless it is a regular file
-/// @param link the target of a symbolic link; each character is a byte
+/// @param user the owner's UID
+/// @param group the owner's GID
+/// @param sizeBytes the size of a regular file; otherwise zero
+/// @param link the target of a symlink; each character is a byte
+/// @param extended the extended attributes by name
 record Attributes(
         int mode,
         long user,
@@ -26,6 +29,7 @@ record Attributes(
         Map<String, byte[]> extended) {
     private static final int LINK_BYTES_MAX = 4096;
 
+    /// The major and minor number of a device file.
     record Device(int major, int minor) {}
 
     static Attributes of(FileHandle file) throws IOException {
@@ -41,15 +45,18 @@ record Attributes(
                 retainCopyable(ExtendedAttributes.of(file)));
     }
 
+    /// Removes the extended attributes that a copy does not preserve from a map, and returns the map.
     private static Map<String, byte[]> retainCopyable(Map<String, byte[]> all) {
         all.keySet().removeIf(name -> !FileEntry.Metadata.isPrivileged(name) && !FileEntry.Metadata.isCopiedByRsync(name));
         return all;
     }
 
+    /// Returns the file type bits of the mode.
     int kind() {
         return mode & FileEntry.FILE_TYPE_MASK;
     }
 
+    /// Estimates the heap memory that the extended attributes take.
     long extendedBytes() {
         return extended.entrySet().stream()
                 .mapToLong(attribute -> VolumeTree.INODE_ENTRY_BYTES + (long) attribute.getKey().length() + attribute.getValue().length)
@@ -68,7 +75,8 @@ record Attributes(
         return Checksum.of(bytes.toByteArray());
     }
 
-    /// The owner comes first, because a new one clears capabilities and the setuid bit.
+    /// Sets a file's owner, extended attributes, permissions and modification time. The owner comes first, because
+    /// `chown` clears capabilities and the setuid bit.
     void applyTo(FileHandle file) throws IOException {
         file.setOwner(user, group);
         for (String name : retainCopyable(ExtendedAttributes.of(file)).keySet()) {

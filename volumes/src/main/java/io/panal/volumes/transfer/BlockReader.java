@@ -9,42 +9,48 @@ import java.io.InterruptedIOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 
-/// Reads a file in chunks and sums up each block. A block's sum depends on its position; that of zeros is zero, so a
-/// hole needs no reading. Zeros fill the last block.
+/// Reads a file in chunks, and computes a checksum for each block.
+///
+/// A block's checksum depends on the position. The checksum of a block of zeros is zero, so the holes of a sparse
+/// file need no reading. The last block is padded with zeros.
 final class BlockReader implements AutoCloseable {
-    /// A page of PostgreSQL, and half a page of MySQL.
+    /// The unit in which files are compared and patched: a page of PostgreSQL, and half a page of MySQL.
     static final int BLOCK_BYTES = 8192;
-    /// A chunk fits into the processor's cache. A file of at most one chunk is small: it is sent whole.
+    /// The unit in which files are read, chosen to fit into the CPU cache. A file of at most one chunk counts as
+    /// small, and is sent whole.
     static final int CHUNK_BYTES = 32 * BLOCK_BYTES;
-    /// The target sends the sums of this much of a file at a time.
+    /// The length of the file range for which the target sends block checksums at a time.
     static final int WINDOW_BYTES = 128 * CHUNK_BYTES;
 
-    /// A standby receives a round on one thread, and applies it on another.
+    /// The native memory of the buffers. The arena is shared, because a standby receives and applies a round on
+    /// different threads.
     private final Arena arena = Arena.ofShared();
 
     private final MemorySegment zeros = arena.allocate(BLOCK_BYTES);
 
-    /// The chunk that was read last.
+    /// The buffer with the file data that was read last.
     final MemorySegment chunk = arena.allocate(CHUNK_BYTES, BLOCK_BYTES);
-    /// Carries a chunk to or from a stream. All volumes of a round share it, because a round may have hundreds.
+    /// The heap buffer that carries a chunk to or from a stream. All volumes of a replication round share the
+    /// buffer, because a round may have hundreds.
     final byte[] streamBuffer = new byte[CHUNK_BYTES];
-    /// The sums of its blocks.
+    /// The checksum of each block in [#chunk].
     final MemorySegment checksums = arena.allocate(checksumBytes(CHUNK_BYTES), XxHash.BYTES);
 
-    /// The number of blocks that hold so many bytes.
+    /// Returns the number of blocks that hold `bytes` bytes, rounded up.
     static long blockCount(long bytes) {
         return Math.ceilDiv(bytes, BLOCK_BYTES);
     }
 
+    /// Returns the size of the block checksums for `bytes` bytes of a file.
     static long checksumBytes(long bytes) {
         return blockCount(bytes) * XxHash.BYTES;
     }
 
-    /// Fills [#chunk] and [#checksums].
+    /// Reads a range of a file into [#chunk], and computes the checksum of each block into [#checksums].
     ///
-    /// @param position the start of a block
+    /// @param position the file offset, at the start of a block
     /// @param bytes the number of bytes, at most a chunk
-    /// @return the sum of these blocks
+    /// @return the combined checksum of these blocks
     Checksum read(OpenFile file, long position, int bytes) throws IOException {
         checkInterrupt();
         int count = (int) blockCount(bytes);
@@ -64,12 +70,14 @@ final class BlockReader implements AutoCloseable {
         return total;
     }
 
-    /// Hears of each chunk while [#checksums] holds its sums.
+    /// Receives a callback for each chunk of a file, while [#checksums] holds the chunk's block checksums.
     interface ChunkListener {
+        /// Handles the chunk that was just read, given by file offset and length.
         void accept(long position, int bytes) throws IOException;
     }
 
-    /// The sum of a file's content. Chunks that are holes are left out.
+    /// Reads a whole file, and returns the checksum of the content. Skips chunks that are holes, and notifies the
+    /// listener of each other chunk.
     Checksum readAll(OpenFile file, long sizeBytes, ChunkListener listener) throws IOException {
         Checksum total = Checksum.ZERO;
         for (long position = nextDataChunk(file, 0); position < sizeBytes; ) {
@@ -81,12 +89,13 @@ final class BlockReader implements AutoCloseable {
         return total;
     }
 
-    /// The start of the first chunk from `position` on that has data.
+    /// Returns the offset of the first chunk from `position` on that contains data and is not entirely a hole.
     static long nextDataChunk(OpenFile file, long position) throws IOException {
         return file.nextData(position) / CHUNK_BYTES * CHUNK_BYTES;
     }
 
-    /// System calls do not notice that the copy was cancelled.
+    /// Throws if the current thread was interrupted, because native system calls do not notice that the copy was
+    /// cancelled.
     static void checkInterrupt() throws InterruptedIOException {
         if (Thread.currentThread().isInterrupted()) {
             throw new InterruptedIOException("the copy was interrupted");

@@ -4,20 +4,22 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 
-/// What a round does to a path of a standby, on the wire and in a [Journal].
+/// An operation that a replication round applies to a path on the standby, both on the wire and in a [Journal].
 enum Change {
-    /// No more changes of this volume for now.
+    /// Ends the current sequence of changes for a volume.
     END('.'),
-    /// Replace it with an empty file or directory: its [Attributes] follow, and whether it has btrfs's `C`.
+    /// Replaces the path with an empty file or directory. The [Attributes] follow, and a flag for btrfs's `C`
+    /// attribute.
     CREATE('c'),
-    /// Make it a name of the file whose path follows.
+    /// Makes the path a hard link to the file whose path follows.
     LINK('l'),
-    /// Apply the patch that follows.
+    /// Applies the block patch that follows to the file.
     PATCH('p'),
-    /// Give it the [Attributes] that follow, and compare its content with the sum after them.
+    /// Gives the file the [Attributes] that follow, and verifies the content against the checksum after the
+    /// attributes.
     FINISH('f'),
     DELETE('d'),
-    /// Send the sums of its blocks, up to the size that follows.
+    /// Asks the standby for the file's block checksums, up to the size that follows.
     SUMS('s');
 
     private final char code;
@@ -31,7 +33,7 @@ enum Change {
         FileEntry.writePath(out, path);
     }
 
-    /// The path comes next.
+    /// Reads the code of an operation. The caller must read the path next.
     static Change read(DataInputStream in) throws IOException {
         int code = in.readUnsignedByte();
         for (Change change : values()) {

@@ -11,7 +11,8 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 
-/// A checksum of 128 bits. The sum of a whole is that of its parts added up, so their order does not matter.
+/// A 128-bit xxHash checksum. The checksums of parts are added to get the checksum of the whole, so the order of
+/// the parts does not matter.
 record Checksum(long low, long high) {
     static final Checksum ZERO = new Checksum(0, 0);
 
@@ -23,7 +24,7 @@ record Checksum(long low, long high) {
         }
     }
 
-    /// The sum with this index in a row of sums.
+    /// Reads the checksum with the given index from an array of checksums in native memory.
     static Checksum at(MemorySegment checksums, int index) {
         return new Checksum(checksums.getAtIndex(JAVA_LONG, 2L * index), checksums.getAtIndex(JAVA_LONG, 2L * index + 1));
     }
@@ -37,7 +38,8 @@ record Checksum(long low, long high) {
         return new Checksum(low + other.low, high + other.high);
     }
 
-    /// The sum of the two together, which changes if they are paired with others.
+    /// Hashes two checksums together. Unlike with [#plus], a total of such hashes changes if the checksums are
+    /// paired differently.
     Checksum hashWith(Checksum other) {
         return of(ByteBuffer.allocate(2 * XxHash.BYTES)
                 .putLong(low)

@@ -11,20 +11,24 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// The sums of files' contents, each valid as long as its file has the same inode, size and times.
+/// Caches the checksums of file contents in memory. An entry is valid as long as the file has the same inode,
+/// size, mtime and ctime.
 ///
-/// A file whose sum finds no room in the [MemoryAccount] is read again. [#clear] returns the memory.
+/// A checksum that does not fit into the [MemoryAccount] is dropped, and the file is read again. [#clear] releases
+/// the memory.
 final class ChecksumCache {
-    /// The memory of one entry, with its copy while it is saved.
+    /// The estimated memory of a cache entry, including the serialized copy while the cache is saved.
     private static final long ENTRY_BYTES = 150;
 
     private final MemoryAccount.Claim cache = MemoryAccount.OF_DAEMON.open(MemoryOwner.CACHES, "checksums");
-    /// Pays for large files when the caches are full, because reading them again costs most.
+    /// The memory claim for entries of large files when the budget for caches is exhausted, because reading large
+    /// files again costs most.
     private final MemoryAccount.Claim overflow = MemoryAccount.claim("checksums");
 
     private final Map<Long, CachedChecksum> byInode = new HashMap<>();
     private int reservedEntries;
 
+    /// A file's content checksum, with the size, mtime and ctime for which the checksum is valid.
     private record CachedChecksum(long sizeBytes, long modifiedNanos, long changedNanos, Checksum checksum) {
         static CachedChecksum of(FileHandle file, Checksum checksum) {
             FileHandle.Inode inode = file.inode();

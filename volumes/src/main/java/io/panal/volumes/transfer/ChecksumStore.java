@@ -18,10 +18,12 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.Set;
 
-/// The sums of what a node has read from its own files, so that the next pass or round need not read them again.
+/// Keeps the checksums of a node's own files on disk, so that the next copy pass or replication round need not
+/// read the files again.
 ///
-/// A large file has a file with the sums of its blocks. The index says which sums are valid. It exists only between
-/// passes, and is written after all else is on the disk: a pass that fails in any way leaves no sums to trust.
+/// Each large file has a companion file with block checksums, and an index lists the valid checksums. The index
+/// exists only between passes, and is written after all else is on disk: a failed pass leaves no checksums to
+/// trust.
 final class ChecksumStore implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ChecksumStore.class.getName());
 
@@ -36,6 +38,8 @@ final class ChecksumStore implements AutoCloseable {
         this.blocks = blocks;
     }
 
+    /// Loads and deletes the directory's index, which [#save] writes again. Without an index, discards all stored
+    /// checksums.
     static ChecksumStore open(Path directory, BlockReader blocks) throws IOException {
         var store = new ChecksumStore(directory, blocks);
         if (Files.exists(store.index.path())) {
@@ -53,10 +57,11 @@ final class ChecksumStore implements AutoCloseable {
         return store;
     }
 
-    /// The files and the sums of their blocks must be on the disk.
+    /// Writes the index of valid checksums for the next pass. The files and their block checksums must already be
+    /// synced to disk.
     void save() throws IOException {
         if (cache.isEmpty()) {
-            // Removing an index takes a flush, while the service is stopped.
+            // Skip an empty index, because removing an index takes an fsync while the service is stopped.
             return;
         }
         var bytes = new ByteArrayOutputStream();
@@ -64,7 +69,8 @@ final class ChecksumStore implements AutoCloseable {
         index.write(bytes.toByteArray());
     }
 
-    /// As [#save], also after an interrupt. Without the index, the next round only reads more.
+    /// Writes the index as [#save] does, even after an interrupt, and only logs a failure. Without the index, the
+    /// next round just reads more.
     void saveIfPossible() {
         try {
             boolean _ = SingleUseThread.run(() -> {
@@ -76,7 +82,8 @@ final class ChecksumStore implements AutoCloseable {
         }
     }
 
-    /// The sum of a regular file, which is read unless the sum is known.
+    /// Returns the checksum of a regular file's content. Unless the checksum is cached, reads the file, and stores
+    /// the block checksums of a large file.
     Checksum checksumOf(FileHandle file) throws IOException {
         Optional<Checksum> found = cache.find(file);
         if (found.isPresent()) {
@@ -98,8 +105,8 @@ final class ChecksumStore implements AutoCloseable {
         return checksum;
     }
 
-    /// Opens the sums of a file's blocks; those beyond its end are zero. They are valid after [#checksumOf] for a
-    /// large file.
+    /// Opens or creates the companion file with a file's block checksums, in which positions beyond the end mean
+    /// zero. For a large file, the checksums are valid after a call of [#checksumOf].
     OpenFile openChecksumFile(FileHandle file) throws IOException {
         String name = Long.toUnsignedString(file.inode().number());
         if (!Files.exists(directory.resolve(name))) {
@@ -110,18 +117,19 @@ final class ChecksumStore implements AutoCloseable {
         }
     }
 
-    /// Reads a part of a file that has changed, and stores its sums.
+    /// Reads a changed range of a file, and stores the range's new block checksums.
     void update(OpenFile content, OpenFile checksumFile, long position, int bytes) throws IOException {
         blocks.read(content, position, bytes);
         store(checksumFile, position, bytes);
     }
 
-    /// Stores the sums of the chunk that was read last.
+    /// Stores the block checksums of the chunk that was read last, for the given range of the file.
     void store(OpenFile checksumFile, long position, int bytes) throws IOException {
         checksumFile.write(blocks.checksums.asSlice(0, BlockReader.checksumBytes(bytes)), BlockReader.checksumBytes(position));
     }
 
-    /// The sums for the window at `position` of a file with this size; none if it has only zeros there.
+    /// Returns the stored block checksums for the window at `position` of a file with the given size, or an empty
+    /// array if the file has only zeros there.
     Checksum[] readWindow(OpenFile checksumFile, long position, long size) throws IOException {
         long bytes = Math.min(BlockReader.WINDOW_BYTES, size - position);
         if (checksumFile.nextData(BlockReader.checksumBytes(position)) >= BlockReader.checksumBytes(position + bytes)) {
@@ -141,7 +149,7 @@ final class ChecksumStore implements AutoCloseable {
         checksumFile.write(blocks.chunk.asSlice(0, window.length * BlockReader.checksumBytes(1)), BlockReader.checksumBytes(position));
     }
 
-    /// Sends a [#readWindow].
+    /// Sends the block checksums of a window, as [#readWindow] returns them, to the other node.
     void sendWindow(OpenFile checksumFile, long position, long size, DataOutputStream out) throws IOException {
         Checksum[] window = readWindow(checksumFile, position, size);
         out.writeBoolean(window.length > 0);
@@ -151,7 +159,8 @@ final class ChecksumStore implements AutoCloseable {
         out.flush();
     }
 
-    /// Reads what [#sendWindow] wrote.
+    /// Reads a window of block checksums that [#sendWindow] has written. An empty array stands for a window of
+    /// zeros.
     static Checksum[] receiveWindow(long position, long size, DataInputStream in) throws IOException {
         long count = in.readBoolean() ? BlockReader.blockCount(Math.min(BlockReader.WINDOW_BYTES, size - position)) : 0;
         Checksum[] checksums = new Checksum[(int) count];
@@ -161,7 +170,7 @@ final class ChecksumStore implements AutoCloseable {
         return checksums;
     }
 
-    /// The sum of the content that a row describes.
+    /// Adds up stored block checksums, which gives the checksum of the file's whole content.
     Checksum total(OpenFile checksumFile, long size) throws IOException {
         Checksum total = Checksum.ZERO;
         for (long position = BlockReader.nextDataChunk(checksumFile, 0); position < BlockReader.checksumBytes(size); ) {
@@ -174,7 +183,9 @@ final class ChecksumStore implements AutoCloseable {
         return total;
     }
 
-    /// Keeps a file's sum, although the caller has changed its names or attributes since it took the handle.
+    /// Keeps a file's cached checksum valid after the caller has changed the file's links or attributes.
+    ///
+    /// @param file a handle from before the change
     void refreshTimestamps(FileHandle file) throws IOException {
         Optional<Checksum> checksum = cache.find(file);
         if (checksum.isPresent()) {
@@ -184,7 +195,7 @@ final class ChecksumStore implements AutoCloseable {
         }
     }
 
-    /// Forgets all other files.
+    /// Deletes the checksums of all files except the files with the given inode numbers.
     void retain(Set<Long> inodes) throws IOException {
         cache.retain(inodes);
         for (Path checksumFile : Directories.list(directory)) {
@@ -211,7 +222,7 @@ final class ChecksumStore implements AutoCloseable {
         cache.clear();
     }
 
-    /// Returns the memory; saved sums stay on the disk.
+    /// Releases the cache's memory. Saved checksums stay on disk.
     @Override
     public void close() {
         clear();

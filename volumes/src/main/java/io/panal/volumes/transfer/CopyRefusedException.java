@@ -2,12 +2,14 @@ package io.panal.volumes.transfer;
 
 import java.io.IOException;
 
-/// Another attempt is pointless until somebody does what the message says. Both sides of a copy throw it.
+/// Signals that a volume copy cannot succeed on a retry until a user applies the remedy in the message. The
+/// exception is thrown on both sides of the copy.
 public final class CopyRefusedException extends IOException {
     private static final long serialVersionUID = 1L;
 
     private final boolean isFull;
 
+    /// Creates the exception for a cause other than a full local disk, with a message that names the remedy.
     public CopyRefusedException(String message) {
         this(message, false);
     }
@@ -17,7 +19,7 @@ public final class CopyRefusedException extends IOException {
         this.isFull = isFull;
     }
 
-    /// Whether a disk of this node lacks room.
+    /// Returns whether the cause is a lack of disk space on this node.
     public boolean isDiskFull() {
         return isFull;
     }

@@ -7,15 +7,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 
-/// Whether a disk has room for a copy.
+/// Checks that a disk has room for a volume's copy. Each constant defines the reserve that must stay free, and the
+/// error message.
 public enum DiskSpacePolicy {
-    /// Another node's disk. A copy must not take the last bytes, which the daemon needs for its own files.
+    /// The policy for the target node of a move. A copy must not take the last bytes, which the daemon needs for
+    /// its own files.
     OF_TARGET("the target's disk", "free some space there (docker system prune), or choose another node"),
-    /// The volume's own disk.
+    /// The policy for a local copy on the volume's own disk.
     OF_SOURCE("the volume's disk", "free some space there (docker system prune)"),
-    /// The disk of a standby, whose rounds run while nobody watches.
+    /// The policy for a standby's disk, on which replication rounds run unattended.
     OF_STANDBY("the standby's disk", "free some space there (docker system prune)"),
-    /// The volume's own disk, for what a round finds during its pause.
+    /// The policy for the changes that a replication round buffers on the volume's own disk during a pause.
     OF_PAUSE("the volume's disk", "free some space there (docker system prune)");
 
     private static final long TARGETS_RESERVE_BYTES = 16 << 20;
@@ -28,12 +30,13 @@ public enum DiskSpacePolicy {
         this.remedy = remedy;
     }
 
-    /// The bytes that a temporary copy leaves free for the services that run: a tenth of the disk, and at most 4 GiB.
+    /// Returns the bytes that a temporary copy must leave free for the running services: a tenth of the disk, and
+    /// at most 4 GiB.
     public static long reserveForServices(FileStore disk) throws IOException {
         return Math.min(disk.getTotalSpace() / 10, 4L << 30);
     }
 
-    /// The bytes that a copy leaves free.
+    /// Returns the bytes that a copy must leave free on a disk under this policy.
     public long reserveBytes(FileStore store) throws IOException {
         return switch (this) {
             case OF_TARGET -> TARGETS_RESERVE_BYTES;
@@ -62,13 +65,15 @@ public enum DiskSpacePolicy {
         }
     }
 
-    /// Whether the words of a program, of Java or of the kernel say that a disk is full.
+    /// Returns whether an error message from a program, Java or the kernel reports a full disk or an exceeded
+    /// quota.
     static boolean isDiskFullMessage(String message) {
         String lowerCase = message.toLowerCase(Locale.ROOT);
         return lowerCase.contains("no space left on device") || lowerCase.contains("disk quota exceeded");
     }
 
-    /// A refusal if the failure says that the disk is full; otherwise the failure.
+    /// Returns a [CopyRefusedException] with a remedy if a failure reports a full disk, and otherwise the
+    /// unchanged failure.
     IOException translateDiskFull(IOException failure) {
         return isDiskFullMessage(String.valueOf(failure.getMessage()))
                 ? new CopyRefusedException("%s became full during the copy: %s".formatted(disk, remedy), true)

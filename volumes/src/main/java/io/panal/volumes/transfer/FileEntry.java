@@ -10,12 +10,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// A name in a volume, as the source offers it.
+/// A file or directory in the listing that a side of a volume copy sends for comparison.
 ///
-/// @param path relative to the volume; each character is a byte
-/// @param kind the bits of the mode that tell the kind of file
-/// @param content empty unless it is a regular file whose sum the source knows
-/// @param isInPlace whether it has the `C` attribute of btrfs
+/// @param path the path relative to the volume; each character is a byte
+/// @param kind the file type bits of the mode
+/// @param content the checksum of a regular file's content; empty if unknown, and for other types
+/// @param isInPlace whether the file has btrfs's `C` (no copy-on-write) attribute
 record FileEntry(
         String path,
         int kind,
@@ -31,9 +31,10 @@ record FileEntry(
     static final int DIRECTORY = 0040000;
     static final int SYMLINK = 0120000;
 
-    /// The sum of a file's name and [Attributes].
+    /// The metadata of a listed file, in the form that the target compares.
     ///
-    /// @param privileged the extended attributes that rsync cannot set with the capabilities that it gets
+    /// @param checksum the checksum of the file's path and [Attributes]
+    /// @param privileged the extended attributes that rsync cannot set with its limited capabilities
     record Metadata(Checksum checksum, Map<String, byte[]> privileged) {
         static Metadata of(byte[] path, FileHandle file) throws IOException {
             Attributes attributes = Attributes.of(file);
@@ -48,7 +49,8 @@ record FileEntry(
                     || name.equals("security.capability");
         }
 
-        /// SELinux and EVM label a file for one host only.
+        /// Returns whether an extended attribute must be copied by the daemon, because rsync lacks the
+        /// capability. Excludes SELinux and EVM labels, which are valid for a single host only.
         static boolean isPrivileged(String name) {
             return name.startsWith("trusted.")
                     || (name.startsWith("security.") && !name.matches("security\\.(capability|selinux|evm)"));
@@ -103,7 +105,10 @@ record FileEntry(
         TransferConnection.writeBytes(out, path.getBytes(ISO_8859_1));
     }
 
-    /// Reads a path that stays in the volume as long as no link is followed.
+    /// Reads and validates an untrusted relative path, which stays inside the volume as long as no symlink is
+    /// followed.
+    ///
+    /// @throws IOException if the path is too long, or has a NUL or an empty, `.` or `..` segment
     static String readPath(DataInputStream in) throws IOException {
         String path = new String(TransferConnection.readBytes(in, PATH_BYTES_MAX), ISO_8859_1);
         String framed = "/" + path + "/";

@@ -15,9 +15,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The source's side of a pass that goes file by file; [FileSyncTarget] is the other.
+/// Lists, patches and rsyncs files on the source side of a copy pass. [FileSyncTarget] is the target side.
 final class FileSyncSource implements AutoCloseable {
-    /// A file whose last change is younger may change again within the same tick of its file system's clock.
+    /// The minimum age at which a file's ctime is reliable. A more recent file may change again within the same
+    /// tick of the file system's clock.
     static final Duration SETTLING_TIME = Duration.ofSeconds(1);
 
     private static final int FIRST_PASS_RSYNC_FAILURES_MAX = 4;
@@ -34,7 +35,9 @@ final class FileSyncSource implements AutoCloseable {
     private long entries;
     private int failures;
 
-    /// @param stableChecksums sums that stay valid while the service runs
+    /// Creates the source side of a single pass.
+    ///
+    /// @param stableChecksums the cache of checksums that stay valid while the service runs, shared between passes
     FileSyncSource(TransferConnection wire, Pass pass, VolumeTree tree, ChecksumCache stableChecksums) throws IOException {
         this.wire = wire;
         this.pass = pass;
@@ -43,9 +46,11 @@ final class FileSyncSource implements AutoCloseable {
         this.fileSystem = tree.fileSystem();
     }
 
-    /// Makes the copy equal to the volume, as far as that holds still.
+    /// Makes the copy equal to the volume, except for files that change meanwhile: lists all files, patches the
+    /// requested files, and runs rsync.
     ///
-    /// @param isRepair whether both sides read all again, and the target deletes each file whose metadata differs
+    /// @param isRepair whether both sides read all files again, and the target deletes each file whose metadata
+    ///     differs
     /// @param root the directory for the [Sandbox]
     /// @return whether the target lacked anything
     boolean syncOnce(boolean isRepair, Path root) throws IOException, InterruptedException {
@@ -80,7 +85,8 @@ final class FileSyncSource implements AutoCloseable {
         return isMissing;
     }
 
-    /// Has both sides note the directories that hold still, if the volume has many files.
+    /// Makes both sides record the checksums of the directories that are not changing, which the last pass may
+    /// skip. Does nothing for a volume with few files.
     StableDirectories recordStableDirectories() throws IOException {
         if (entries < StableDirectories.ENTRIES_MIN || fileSystem == OpenFile.FileSystem.OTHER) {
             return StableDirectories.NONE;
@@ -97,7 +103,8 @@ final class FileSyncSource implements AutoCloseable {
         return found;
     }
 
-    /// Agrees with the target on the directories that the next rounds leave out.
+    /// Agrees with the target on the directories that later iterations skip: the recorded directories that are
+    /// still unchanged and equal on both sides.
     void negotiateSkippedDirectories(StableDirectories earlier) throws IOException {
         Request.SKIP.write(wire);
         wire.out.writeBoolean(!earlier.byPath().isEmpty());
@@ -107,7 +114,7 @@ final class FileSyncSource implements AutoCloseable {
         unchanged.withOnly(tree.skipped()).write(wire.out);
     }
 
-    /// The sum of what is not left out.
+    /// Returns the checksum of the volume, without the skipped directories.
     Checksum treeChecksum() throws IOException {
         return tree.checksum(this::checksumOf);
     }
@@ -119,7 +126,7 @@ final class FileSyncSource implements AutoCloseable {
                 .isAfter(Instant.now());
     }
 
-    /// Whether rsync broke off in the newest round.
+    /// Returns whether rsync failed in the latest call of [#syncOnce].
     boolean hasRsyncFailed() {
         return failures > 0;
     }
@@ -155,7 +162,7 @@ final class FileSyncSource implements AutoCloseable {
         return stableChecksums.find(file).or(() -> lastPassChecksums.find(file));
     }
 
-    /// The sum of a regular file, which is read unless the sum is known.
+    /// Returns the checksum of a regular file's content, and reads the file unless the checksum is cached.
     private Checksum checksumOf(FileHandle file) throws IOException {
         Optional<Checksum> known = findCachedChecksum(file);
         if (known.isPresent()) {
@@ -169,7 +176,8 @@ final class FileSyncSource implements AutoCloseable {
         }
     }
 
-    /// Where the sum may be kept of a file that is read next; empty if the file could change and keep its times.
+    /// Returns the cache that may hold the checksum of a file that is read next, or empty if the file could change
+    /// without new timestamps.
     private Optional<ChecksumCache> cacheFor(FileHandle file) throws IOException {
         if (pass == Pass.LAST) {
             return Optional.of(lastPassChecksums);
@@ -177,10 +185,12 @@ final class FileSyncSource implements AutoCloseable {
         return armChangeDetection(file, fileSystem) ? Optional.of(stableChecksums) : Optional.empty();
     }
 
-    /// A write through `mmap` changes the times only if the page was clean, so this writes the pages back. File
-    /// systems without a disk never clean a page.
+    /// Writes a file's dirty pages back, so that the next write updates the ctime.
     ///
-    /// @return whether each change from now on gives the file another ctime
+    /// A write through `mmap` changes the timestamps only if the page was clean. File systems without a disk never
+    /// clean a page.
+    ///
+    /// @return whether each change from now on gives the file a new ctime
     static boolean armChangeDetection(FileHandle file, OpenFile.FileSystem fileSystem) throws IOException {
         if (fileSystem == OpenFile.FileSystem.OTHER || isRecentlyChanged(file)) {
             return false;
@@ -189,16 +199,17 @@ final class FileSyncSource implements AutoCloseable {
             try (OpenFile content = OpenFile.openForReading(file)) {
                 content.writeBack();
             } catch (KernelException failedDisk) {
-                // The file is then read each time, which shows whether it still can be.
+                // Without a cached checksum the file is read each time, which reveals whether the file is still
+                // readable.
                 return false;
             }
         }
         return true;
     }
 
-    /// Sends the blocks whose sums differ from the target's.
+    /// Sends the blocks of a file whose checksums differ from the target's checksums.
     ///
-    /// @return whether there were any
+    /// @return whether any block was sent
     private boolean patch(String path, FileHandle file) throws IOException {
         Request.PATCH.write(wire);
         FileEntry.writePath(wire.out, path);
@@ -210,10 +221,11 @@ final class FileSyncSource implements AutoCloseable {
         return isSent[0];
     }
 
-    /// The target's sums for the window at `position`. It sends the first unasked.
+    /// Reads the target's block checksums for the window at `position`, and requests the next window. The target
+    /// sends the first window without a request.
     private Checksum[] receiveTargetChecksums(long position, long size) throws IOException {
         if (position + BlockReader.WINDOW_BYTES < size) {
-            // The next window's sums travel while this one is read.
+            // Prefetch: the next window's checksums travel while this window is read.
             wire.out.writeByte(PatchReceiver.MORE_CHECKSUMS);
         }
         wire.out.flush();

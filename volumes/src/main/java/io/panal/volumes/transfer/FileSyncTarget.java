@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// The target's side of a pass that goes file by file; [FileSyncSource] is the other.
+/// Compares, patches and rsyncs files on the target side of a copy pass. [FileSyncSource] is the source side.
 final class FileSyncTarget {
     private final List<FileEntry> entriesWithPrivilegedAttributes = new ArrayList<>();
     private final List<String> largePaths = new ArrayList<>();
@@ -27,7 +27,7 @@ final class FileSyncTarget {
     private final PatchReceiver patches;
     private final ChecksumStore checksums;
     private final ProgressTracker progress;
-    /// Counts all lists of one comparison. A small file that is missing or equal is in none.
+    /// The memory budget for all lists of a comparison. A small file that is missing or equal is in no list.
     private final ListBudget budget;
 
     FileSyncTarget(TransferConnection wire, VolumeTree tree, BlockReader blocks, ChecksumStore checksums, ProgressTracker progress, ListBudget budget) {
@@ -39,7 +39,8 @@ final class FileSyncTarget {
         this.progress = progress;
     }
 
-    /// Compares the copy with the source's entries, and checks that the disk has room for the rest.
+    /// Compares the copy with the source's listing, checks that the disk has room for the missing data, and
+    /// responds with the paths that need a patch.
     void compare(DiskSpacePolicy space) throws IOException {
         Subvolumes.create(tree.top());
         var comparison = new Comparison(wire.in.readBoolean(), tree.fileSystem() == OpenFile.FileSystem.BTRFS);
@@ -65,15 +66,19 @@ final class FileSyncTarget {
         }
     }
 
+    /// Matches each entry of the source's listing against the copy, deletes unusable files, and collects the files
+    /// to patch.
     private final class Comparison {
         private final boolean isRepair;
         private final boolean isBtrfs;
         private final List<String> requested = new ArrayList<>();
 
-        /// For each own file with several names, the source's inode of the first.
+        /// Maps each local file with several hard links to the source's inode for the first of the file's
+        /// paths.
         private final Map<Long, Long> sourceInodeByLocalInode = new HashMap<>();
 
-        /// The source's large files that have a name here. rsync makes their other names.
+        /// The source inodes of the large files that already have a path in the copy. rsync creates the other
+        /// hard links.
         private final Set<Long> largeInodes = new HashSet<>();
 
         private long presentBytes;
@@ -108,7 +113,8 @@ final class FileSyncTarget {
                 tree.delete(entry.path());
             }
             isMissing = true;
-            // rsync would read a large file's holes, and begin again after a break. It does not know the C attribute.
+            // Patch instead of using rsync, which would read a large file's holes, restart after an interruption,
+            // and ignore btrfs's C attribute.
             boolean isPatched = entry.isRegular()
                     && ((isLarge(entry) && largeInodes.add(entry.inode())) || (isBtrfs && entry.isInPlace()));
             if (isPatched || entry.isDirectory()) {
@@ -140,6 +146,7 @@ final class FileSyncTarget {
             return entry.isRegular() && entry.sizeBytes() > BlockReader.CHUNK_BYTES;
         }
 
+        /// Returns whether an existing local file can stay as the copy of a source entry.
         private boolean isUsable(FileEntry entry, FileHandle file) throws IOException {
             if (FileEntry.kindOf(file) != entry.kind()) {
                 return false;
@@ -156,6 +163,7 @@ final class FileSyncTarget {
                                     .equals(entry.metadata().checksum()));
         }
 
+        /// Keeps an existing local file for an entry, and requests a patch if the content may differ.
         private void keep(FileEntry entry, FileHandle file) throws IOException {
             if (entry.isDirectory() && isBtrfs) {
                 try (OpenFile open = OpenFile.openForReading(file)) {
@@ -197,6 +205,9 @@ final class FileSyncTarget {
         }
     }
 
+    /// Runs the receiving rsync, and sends the outcome to the source. After a successful last pass, sets the
+    /// extended attributes that rsync may not set.
+    ///
     /// @param root the directory for the [Sandbox]
     void rsync(Pass pass, Path root) throws IOException, InterruptedException {
         List<SavedChecksum> savedChecksums = collectLargeFileChecksums();
@@ -212,6 +223,7 @@ final class FileSyncTarget {
         restoreChecksums(savedChecksums);
     }
 
+    /// The content checksum and the inode of a large file, saved before rsync runs.
     private record SavedChecksum(String path, long inode, Checksum checksum) {}
 
     private List<SavedChecksum> collectLargeFileChecksums() throws IOException {
@@ -229,8 +241,10 @@ final class FileSyncTarget {
         return savedChecksums;
     }
 
-    /// rsync changes a file's ctime with its owner, but gives new content a new inode. So a large file that
-    /// is still at its path need not be read again.
+    /// Puts the checksums of large files back into the cache after rsync has run.
+    ///
+    /// rsync changes a file's ctime when setting the owner, but gives new content a new inode. So a file with the
+    /// same path and inode need not be read again.
     private void restoreChecksums(List<SavedChecksum> savedChecksums) throws IOException {
         for (SavedChecksum saved : savedChecksums) {
             Optional<FileHandle> found = tree.find(saved.path());

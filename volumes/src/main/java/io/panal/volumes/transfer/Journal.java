@@ -20,18 +20,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// One round of one volume on the standby's node; [StandbyRoundScanner] is the other side.
+/// Receives a volume's changes on the standby's node during a replication round, and applies the changes after the
+/// commit. [StandbyRoundScanner] is the source side.
 ///
-/// New files are made in [#STAGING_DIRECTORY], where old ones that change or move get a second name. Each change
-/// that would touch the copy waits in a file. It names its files by the stage, so it can be applied again after a
-/// crash.
+/// New files are created in the staging directory [#STAGING_DIRECTORY], where existing files that change or move
+/// get a hard link. Each change that would touch the copy is deferred to a journal file. The journal refers to
+/// files by their staged paths, so a replay after a crash is idempotent.
 final class Journal {
     private static final System.Logger LOG = System.getLogger(Journal.class.getName());
 
-    /// It is inside the copy, because no hard link leaves a subvolume of btrfs.
+    /// The name of the directory for a round's staged files. The directory is inside the copy, because a hard link
+    /// cannot leave a btrfs subvolume.
     static final String STAGING_DIRECTORY = ".panal-round";
 
-    /// Each volume of a round keeps its file open with a buffer of this size.
+    /// The size of the write buffer of a journal file. Each volume of a round keeps such a file open.
     static final int BUFFER_BYTES = 8 << 10;
 
     private static final int DISK_BYTES_PER_LINK = 512;
@@ -46,7 +48,9 @@ final class Journal {
     private Optional<DataOutputStream> deferredChanges = Optional.empty();
     private long growthBytes;
 
-    /// @param place has the copy as `_data`
+    /// Opens a standby's copy for a round or a recovery, and loads the stored checksums.
+    ///
+    /// @param place the directory that contains the copy as `_data`
     Journal(Path place, BlockReader blocks) throws IOException {
         tree = new VolumeTree(place.resolve("_data"));
         file = place.resolve("journal");
@@ -57,7 +61,8 @@ final class Journal {
         patches = new PatchReceiver(blocks, checksums, bytes -> meter.add(deferredChanges.isPresent() ? bytes : 0));
     }
 
-    /// Tells the source what is really here, so that a round also repairs what somebody has changed.
+    /// Sends the source a listing of the copy's actual files, so that the round also repairs outside changes. Then
+    /// creates the journal file and the staging directory.
     void begin(DataOutputStream source) throws IOException {
         try (var budget = new ListBudget()) {
             sendEntries(source, budget);
@@ -87,7 +92,9 @@ final class Journal {
         checksums.retain(inodes);
     }
 
-    /// Takes changes up to the next end. The copy stays as it is.
+    /// Receives changes up to the next end marker, and stages or journals each change. The copy stays unchanged.
+    ///
+    /// @param afterStep the callback to run after each change
     void receive(TransferConnection wire, Runnable afterStep) throws IOException {
         for (Change change = Change.read(wire.in); ; change = Change.read(wire.in)) {
             String path = FileEntry.readPath(wire.in);
@@ -106,6 +113,8 @@ final class Journal {
         }
     }
 
+    /// Returns whether a change of a path would affect the copy: the path is outside the staging directory, or has
+    /// another hard link.
     private boolean touchesCopy(String path) throws IOException {
         if (!VolumeTree.parent(path).equals(STAGING_DIRECTORY)) {
             return true;
@@ -160,7 +169,8 @@ final class Journal {
         }
     }
 
-    /// What this file system cannot keep must fail before the commit.
+    /// Applies attributes to a temporary file, so that attributes that this file system cannot store fail before
+    /// the commit.
     private void testAttributes(Attributes attributes) throws IOException {
         String path = STAGING_DIRECTORY + "/trial";
         tree.create(path, attributes);
@@ -175,16 +185,16 @@ final class Journal {
         tree.delete(path);
     }
 
-    /// Ends the file, which is not on the disk yet.
+    /// Completes and closes the journal file, without an fsync.
     ///
-    /// @return about how much room it takes to apply it
+    /// @return the estimated disk space that the replay needs, in bytes
     long seal() throws IOException {
         Change.END.write(deferredChanges.orElseThrow(), "");
         close();
         return growthBytes;
     }
 
-    /// Changes the copy, from the journal's beginning.
+    /// Applies all journalled changes to the copy, from the beginning. Idempotent.
     void replay(Runnable afterStep) throws IOException {
         try (var in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file), BlockReader.CHUNK_BYTES))) {
             for (Change change = Change.read(in); change != Change.END; change = Change.read(in)) {
@@ -248,9 +258,10 @@ final class Journal {
         }
     }
 
-    /// Deletes the journal and the stage, before a commit or after the replay.
+    /// Deletes the journal file and the staging directory, before a commit or after the replay.
     ///
-    /// @param modifiedNanos the time of the copy's directory, which the stage has changed
+    /// @param modifiedNanos the modification time to restore on the copy's root directory, which staging has
+    ///     changed
     void clear(long modifiedNanos) throws IOException {
         Files.deleteIfExists(file);
         if (Files.exists(tree.top().resolve(STAGING_DIRECTORY), LinkOption.NOFOLLOW_LINKS)) {
@@ -274,7 +285,7 @@ final class Journal {
         return checksums;
     }
 
-    /// Gives the room of a round that was not committed back at once.
+    /// Deletes the journal file of an uncommitted round, to free the disk space at once.
     void abandon() throws IOException {
         try {
             close();

@@ -1,9 +1,10 @@
 package io.panal.volumes.transfer;
 
-/// The two steps of a copy. Each may be repeated, and the last is right without the first.
+/// The two phases of copying a volume. Each pass may be repeated, and the last pass is correct even without the
+/// first.
 public enum Pass {
-    /// The service runs. The copy need not be consistent; it makes the last pass short.
+    /// Copies while the service runs. The result need not be consistent, and only shortens the last pass.
     FIRST,
-    /// Nothing writes to the volume. The copy ends verified and on the disk.
+    /// Copies while nothing writes to the volume. The result is verified and synced to disk.
     LAST
 }

@@ -10,22 +10,29 @@ import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.util.Optional;
 
-/// Changes files in place, as a [PatchSender] says. What was written is read back for its sums.
+/// Applies the block patches from a [PatchSender] to files in place, and reads the written blocks back for their
+/// checksums.
 ///
-/// A patch is a file's size and time, and then its parts. Patches may be repeated in their order after a crash.
+/// A patch consists of a file's size and modification time, followed by parts with data or holes. After a crash,
+/// patches may be applied again in the same order.
 final class PatchReceiver {
-    /// The parts of a patch.
+    /// The type code that ends a patch.
     static final int END = 0;
 
+    /// The type code of a patch part with an offset, a length and the new bytes.
     static final int DATA = 1;
+    /// The type code of a patch part with the offset and the length of a range of zeros.
     static final int HOLE = 2;
+    /// The type code with which the source requests the next window of block checksums.
     static final int MORE_CHECKSUMS = 3;
 
     private final BlockReader blocks;
     private final ChecksumStore checksums;
     private final Meter writeMeter;
 
+    /// Counts the bytes that patches write, for progress reports or checks of the disk space.
     interface Meter {
+        /// Records bytes that were just written. An exception aborts the patch.
         void add(long bytes) throws IOException;
     }
 
@@ -35,7 +42,10 @@ final class PatchReceiver {
         this.writeMeter = writeMeter;
     }
 
-    /// @param source gets the sums of the file's blocks; empty if it knows them
+    /// Reads a patch, and applies the patch to a file. A small file is rewritten entirely.
+    ///
+    /// @param source the stream that receives the file's block checksums; empty if the source already has the
+    ///     checksums
     void patch(FileHandle file, DataInputStream in, Optional<DataOutputStream> source) throws IOException {
         long size = in.readLong();
         long modifiedNanos = in.readLong();
@@ -85,7 +95,9 @@ final class PatchReceiver {
         }
     }
 
-    /// @return whether the source asks for more sums, and goes on
+    /// Writes the data and holes of a patch, up to the patch's end or a request for checksums.
+    ///
+    /// @return true if the source requests more checksums, and the patch continues
     private boolean applyParts(DataInputStream in, OpenFile content, Optional<OpenFile> checksumFile) throws IOException {
         int part = in.readUnsignedByte();
         for (; part != END && part != MORE_CHECKSUMS; part = in.readUnsignedByte()) {
@@ -106,9 +118,9 @@ final class PatchReceiver {
         return part == MORE_CHECKSUMS;
     }
 
-    /// Passes a patch on, and leaves its file as it is.
+    /// Validates a patch and copies the patch to a stream, without changing the file.
     ///
-    /// @return about how much more of the disk the patched file will take
+    /// @return the estimated additional disk space of the patched file, in bytes
     long copyToJournal(FileHandle file, DataInputStream in, DataOutputStream out) throws IOException {
         long size = in.readLong();
         out.writeLong(size);

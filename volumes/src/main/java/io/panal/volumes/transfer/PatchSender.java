@@ -8,14 +8,16 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 
-/// Writes the blocks of a file whose sums differ from the target's, for a [PatchReceiver].
+/// Writes a patch for a [PatchReceiver], with the blocks of a file whose checksums differ from the target's
+/// checksums.
 final class PatchSender {
 
     private final BlockReader blocks;
 
-    /// The target's sums of a large file.
+    /// Supplies the target's block checksums of a large file, a window at a time.
     interface TargetChecksums {
-        /// @return none if it has only zeros in the window
+        /// Returns the checksums of the window that starts at a file offset, or an empty array if the target
+        /// has only zeros there.
         Checksum[] windowAt(long position) throws IOException;
     }
 
@@ -23,8 +25,10 @@ final class PatchSender {
         this.blocks = blocks;
     }
 
-    /// @param onChunkSent hears of each chunk that differs
-    /// @return the sum of the content that the target then has
+    /// Writes a patch with the blocks of a file that differ on the target.
+    ///
+    /// @param onChunkSent the callback for each chunk that differs
+    /// @return the checksum of the content that the target has after the patch
     Checksum send(FileHandle file, TargetChecksums targetChecksums, BlockReader.ChunkListener onChunkSent, DataOutputStream out) throws IOException {
         long size = file.facts().sizeBytes();
         out.writeLong(size);
@@ -85,7 +89,8 @@ final class PatchSender {
         return isSent;
     }
 
-    /// What a block of the chunk needs: `DATA`, `HOLE`, or `END` for nothing.
+    /// Returns the patch part that a block of the current chunk needs: `DATA`, `HOLE`, or `END` for an unchanged
+    /// block.
     private int classifyBlock(int index, Checksum[] window, int first) {
         Checksum targetChecksum = window.length == 0 ? Checksum.ZERO : window[first + index];
         Checksum checksum = Checksum.at(blocks.checksums, index);

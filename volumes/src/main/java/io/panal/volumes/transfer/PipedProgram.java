@@ -16,18 +16,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
-/// A program whose input and output are joined to those of a program on the other side.
+/// An external program, such as rsync, whose stdin and stdout are connected to a program on the other side of a
+/// [TransferConnection].
 ///
-/// It is the first process of a PID namespace, and the kernel kills it when the thread that started it ends. So
-/// neither it nor its children outlive the daemon.
+/// The program is PID 1 of a PID namespace, and the kernel kills the program when the starting thread exits. So
+/// neither the program nor its children outlive the daemon.
 ///
 /// @param name the name for messages
-/// @param harmless the exit statuses that are no failure
+/// @param harmless the exit statuses that count as success
 record PipedProgram(String name, List<String> command, Set<Integer> harmless) {
     private static final System.Logger LOG = System.getLogger(PipedProgram.class.getName());
     private static final String PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
     private static final int STDERR_BYTES_MAX = 600;
-    /// The line tells that the program's death is arranged. It gets no input before, so it writes nothing.
+    /// The command prefix that ties a program's life to the starting thread, and then prints an empty line as
+    /// confirmation. The program gets no input before that line, and so writes nothing.
     private static final List<String> DIE_WITH_PARENT_PREFIX = List.of(
             "setpriv",
             "--pdeathsig",
@@ -44,17 +46,18 @@ record PipedProgram(String name, List<String> command, Set<Integer> harmless) {
         return Stream.of(PATH.split(":", -1)).anyMatch(directory -> Files.isExecutable(Path.of(directory, name)));
     }
 
-    /// Returns when both programs have ended.
+    /// Runs the program until the programs on both sides have exited.
     ///
-    /// @param onReceived hears the number of bytes of each piece from the other side
+    /// @param onReceived the callback for the byte count of each chunk from the other side
+    /// @throws IOException if the program fails
     void run(TransferConnection wire, LongConsumer onReceived) throws IOException, InterruptedException {
         run(wire, onReceived, false);
     }
 
-    /// As [#run(TransferConnection, LongConsumer)], but the wire stays usable if the program fails, unless a disk
-    /// is full.
+    /// Runs the program as [#run(TransferConnection, LongConsumer)] does, but returns a failure and keeps the
+    /// connection usable. A full disk still throws.
     ///
-    /// @return why the program failed; empty if it did not
+    /// @return the error message; empty after success
     String tryRun(TransferConnection wire, LongConsumer onReceived) throws IOException, InterruptedException {
         return run(wire, onReceived, true);
     }
@@ -97,12 +100,14 @@ record PipedProgram(String name, List<String> command, Set<Integer> harmless) {
         }
     }
 
-    /// Java's pipes to a process block the thread that carries a virtual one.
+    /// Starts a platform thread for I/O on a process's pipe, because such I/O would block the carrier of a virtual
+    /// thread.
     private static Thread startPipeThread(Runnable work) {
         return Thread.ofPlatform().name("volume-copy-pipe").daemon().start(work);
     }
 
-    /// `unshare` waits for the first process, which ends after all others of its namespace.
+    /// Kills the program, and waits until all of the program's processes are gone. `unshare` waits for PID 1,
+    /// which exits after all other processes of the namespace.
     private static void kill(Process process) throws IOException {
         SingleUseThread.run(() -> {
             while (process.isAlive()) {
@@ -155,11 +160,14 @@ record PipedProgram(String name, List<String> command, Set<Integer> harmless) {
         return true;
     }
 
+    /// An operation on a program's stdin, which fails if the program has exited.
     private interface StdinOperation {
+        /// Writes to the program's stdin, or closes the stream.
         void run() throws IOException;
     }
 
-    /// A program that has stopped reading tells the reason with its status.
+    /// Runs an operation on stdin, and only logs a failure. A program that has stopped reading reports the reason
+    /// by the exit status.
     private static void ignoreBrokenPipe(StdinOperation operation) {
         try {
             operation.run();

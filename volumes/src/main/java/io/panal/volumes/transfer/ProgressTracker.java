@@ -1,6 +1,6 @@
 package io.panal.volumes.transfer;
 
-/// Counts what has arrived, for a [Progress] that never goes back within a pass.
+/// Counts the received bytes of a copy pass, and reports a [Progress] that never decreases within the pass.
 final class ProgressTracker {
     private final Progress progress;
     private long doneBytes;
@@ -10,7 +10,9 @@ final class ProgressTracker {
         this.progress = progress;
     }
 
-    /// @param missingBytes how much of the total the target lacks
+    /// Sets the total size of the copy, and counts the bytes that the target already has as done.
+    ///
+    /// @param missingBytes the part of the total that the target lacks
     synchronized void expect(long totalBytes, long missingBytes) {
         this.totalBytes = totalBytes;
         doneBytes = Math.max(doneBytes, totalBytes - missingBytes);

@@ -3,24 +3,26 @@ package io.panal.volumes.transfer;
 import java.io.IOException;
 import java.util.stream.Stream;
 
-/// What the source asks of the target, after both have said what they can do.
+/// A command from the source to the target of a copy pass, after the version handshake.
 enum Request {
-    /// Compare each [FileEntry] that follows with yours, and name the files whose blocks you want.
+    /// Makes the target compare each following [FileEntry] with the copy, and respond with the files that need a
+    /// patch.
     OFFER(1),
-    /// Make this file equal to mine, block by block.
+    /// Makes the target update a file block by block to match the source.
     PATCH(2),
-    /// Run rsync, for names, links and attributes.
+    /// Makes the target run rsync, for names, links and attributes.
     RSYNC(3),
 
-    /// Send the sum of your tree.
+    /// Makes the target respond with the checksum of the copy's tree.
     VERIFY(6),
-    /// Write all to the disk.
+    /// Makes the target sync the copy to disk.
     FLUSH(7),
-    /// The pass is over.
+    /// Ends the copy pass.
     FINISH(8),
-    /// Note the sums of the directories that hold still.
+    /// Makes the target record the checksums of the directories that are not changing.
     SETTLE(9),
-    /// Name those that have not changed since, and leave out the ones that I then name.
+    /// Makes the target list the recorded directories that are still unchanged, and then skip the directories that
+    /// the source selects.
     SKIP(10);
 
     static final int PROTOCOL_VERSION = 2;

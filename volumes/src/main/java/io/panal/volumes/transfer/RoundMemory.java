@@ -7,20 +7,23 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// Predicts the memory of a standby's next round, so that the round can wait for it before it holds any.
+/// Predicts the memory that a standby's next replication round needs, so that the round can wait for the whole
+/// amount before holding any. Not thread-safe.
 ///
-/// Only sources wait: if standbys did too, two rounds could wait for each other. One thread at a time may use it.
+/// Only sources wait: if standbys waited too, two rounds could deadlock.
 public final class RoundMemory {
     private static final Duration QUEUE_TIMEOUT = Duration.ofMinutes(30);
-    /// The service is stopped during the last round of a handover.
+    /// Limits the wait for memory in the last round of a handover, during which the service is stopped.
     private static final Duration LAST_ROUND_QUEUE_TIMEOUT = Duration.ofSeconds(20);
 
     private long expectedBytes;
     private boolean isMeasured;
 
-    /// Waits until the claim has the expected memory. Counts the files unless the previous round has succeeded.
+    /// Waits until the claim has the predicted memory plus an eighth. Counts the volumes' files first, unless the
+    /// previous round has succeeded.
     ///
-    /// @throws IOException if these volumes can never fit
+    /// @param isLast whether this is the last round of a handover, which skips counting and waits only briefly
+    /// @throws IOException if these volumes can never fit into memory
     public void reserve(MemoryAccount.Claim claim, List<Path> volumes, boolean isLast)
             throws IOException, InterruptedException {
         if (!isMeasured && !isLast) {
@@ -30,7 +33,8 @@ public final class RoundMemory {
         claim.awaitAdmission(expectedBytes + expectedBytes / 8, isLast ? LAST_ROUND_QUEUE_TIMEOUT : QUEUE_TIMEOUT);
     }
 
-    /// Notes what a round has used. One that failed beyond its prediction may have needed much more.
+    /// Makes a round's peak memory the next prediction. Doubles the value for a round that failed above the
+    /// prediction, which may have needed much more.
     public void recordRound(MemoryAccount.Claim claim, boolean hasSucceeded) {
         long peakBytes = claim.peakBytes();
         expectedBytes = hasSucceeded || peakBytes <= expectedBytes ? peakBytes : 2 * peakBytes;

@@ -17,14 +17,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// The source's side of one round of a standby; [StandbyCopy] is the other. The socket's closing cancels it.
+/// Runs the source side of a standby replication round, which sends a consistent state of a group of volumes.
+/// [StandbyCopy] is the other side. Closing the socket cancels the round.
 public final class RoundSender {
     static final int PROTOCOL_VERSION = 1;
 
     private static final System.Logger LOG = System.getLogger(RoundSender.class.getName());
     private static final int VOLUMES_MAX = 1000;
     private static final int ATTEMPTS = 3;
-    /// After a longer scan, another one is cheaper than a pause for all that has changed meanwhile.
+    /// The age of a scan above which the live volume is scanned again before pausing. Another scan is then cheaper
+    /// than a pause for all changes in the meantime.
     private static final Duration LONG_SCAN = Duration.ofSeconds(10);
 
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
@@ -34,35 +36,44 @@ public final class RoundSender {
     private final List<StandbyRoundScanner.Scan> scans = new ArrayList<>();
     private final TransferConnection wire;
     private final Source source;
+    /// The time from the round's start to the beginning of the latest scan or snapshot.
     private Duration capturedAfter = Duration.ZERO;
     private Duration totalPause = Duration.ZERO;
 
-    /// What a round needs of its node.
+    /// Gives a replication round access to the source node's volumes, memory and containers.
     public interface Source {
-        /// Waits for the round's memory, and returns its claim. The source closes that after the round.
+        /// Waits for the memory that the round needs, and returns the claim. The implementation closes the
+        /// claim after the round.
         MemoryAccount.Claim reserveMemory() throws IOException, InterruptedException;
 
+        /// Returns the directories of a volume that the standby's node has requested.
+        ///
+        /// @param volume the volume's ID
         /// @throws IOException if the other node may not have this volume
         VolumePaths find(String volume) throws IOException, InterruptedException;
 
         /// Returns whether all tasks of the volumes have ended, so that one scan without a pause is enough.
         boolean isStopped();
 
-        /// Waits until the tasks may be paused.
+        /// Waits until the leader's orders allow pausing the tasks of the round's volumes.
         void awaitPausePermission() throws IOException, InterruptedException;
 
-        /// Runs work while nothing writes to the volumes.
+        /// Runs an action while the volumes' containers are paused, and returns the outcome of the pause.
         Pause runWhileFrozen(List<Path> data, Pause.Action work) throws IOException, InterruptedException;
     }
 
-    /// @param scratch a directory on the volume's file system that keeps sums between rounds; they do not
-    ///     survive a power failure, so a new daemon deletes it
+    /// The directories of a volume on the source node of a replication round.
+    ///
+    /// @param data the directory with the volume's files
+    /// @param scratch a directory on the volume's file system that keeps checksums between rounds. The checksums
+    ///     do not survive a power failure, so a new daemon deletes the directory
     public record VolumePaths(Path data, Path scratch) {
         private Path snapshot() {
             return scratch.resolve("snapshot");
         }
     }
 
+    /// A volume of a replication round, with the volume's stored checksums and scanner.
     private record RoundVolume(VolumePaths place, ChecksumStore checksums, StandbyRoundScanner scanner) {}
 
     private RoundSender(TransferConnection wire, Source source) {
@@ -70,6 +81,10 @@ public final class RoundSender {
         this.source = source;
     }
 
+    /// Sends a replication round to the [StandbyCopy] at the other end of a socket, and returns when the standby
+    /// has received all changes.
+    ///
+    /// @throws CopyRefusedException if a retry is pointless, as with a full disk
     public static void send(Socket to, Source source) throws IOException, InterruptedException {
         var sender = new RoundSender(TransferConnection.over(to, TransferConnection.TIMEOUT), source);
         sender.wire.run(() -> {
@@ -118,7 +133,10 @@ public final class RoundSender {
         wire.in.readBoolean();
     }
 
-    /// @return whether the standby has a whole copy of each volume
+    /// Checks the protocol version, sends a first copy of each volume that the standby lacks, and reads the
+    /// standby's file listings.
+    ///
+    /// @return whether the standby already had a complete copy of each volume
     private boolean begin(BlockReader blocks) throws IOException, InterruptedException {
         if (wire.in.readInt() != PROTOCOL_VERSION) {
             throw new CopyRefusedException("the two nodes keep standbys in different ways: upgrade Panal on the older");
@@ -158,7 +176,8 @@ public final class RoundSender {
         scan(VolumePaths::data, wire.out, Optional.of(wire.in));
     }
 
-    /// Whether a second scan finds that nothing has changed since the first, which then needs no pause.
+    /// Scans the volumes again, and returns whether nothing has changed since the previous scan, so that the round
+    /// needs no pause.
     private boolean isUnchangedOnRescan() throws IOException {
         List<Optional<Checksum>> before = scans.stream().map(StandbyRoundScanner.Scan::version).toList();
         if (before.contains(Optional.<Checksum>empty())) {
@@ -194,6 +213,8 @@ public final class RoundSender {
         }
     }
 
+    /// Scans the volumes while the containers are paused. Buffers the changes in a local file, and sends the file
+    /// after the pause.
     private void scanPaused() throws IOException, InterruptedException {
         source.awaitPausePermission();
         for (int left = ATTEMPTS; left > 0 && age.hasReached(capturedAfter.plus(LONG_SCAN)); left--) {
@@ -215,7 +236,8 @@ public final class RoundSender {
         }
     }
 
-    /// Tries again if an update or a restart comes between.
+    /// Runs an action while the volumes' containers are paused, and retries if an update or a restart disturbs the
+    /// pause.
     private void runPaused(Pause.Action work) throws IOException, InterruptedException {
         for (int left = ATTEMPTS; left > 0; left--) {
             source.awaitPausePermission();

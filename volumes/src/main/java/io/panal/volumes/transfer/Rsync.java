@@ -7,21 +7,27 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/// The two ends of rsync. It creates and deletes names, and sets links and attributes.
+/// Builds the sandboxed commands for both ends of rsync, which creates and deletes names, and sets links and
+/// attributes.
 ///
-/// It never writes into an existing file (`--inplace`), which would change the file's other names too. Those files
-/// are patched before, so in the first pass it skips them, and in the last it only sets their attributes.
+/// rsync never writes into an existing file (`--inplace`), which would change the file's other hard links too.
+/// Existing files are patched beforehand, so rsync skips these files in the first pass, and only sets their
+/// attributes in the last pass.
 final class Rsync {
-    /// In the place of ssh: joins the client to the descriptors 3 and 4, which are our pipes.
+    /// The shell script that starts the rsync client with a replacement for ssh, which connects the client to the
+    /// daemon's pipes on file descriptors 3 and 4.
     private static final String CLIENT_SCRIPT = """
             exec rsync -e 'sh -c "exec 5<&0; cat <&5 >&4 & exec cat <&3"' "$@" 3<&0 4>&1 1>&2 </dev/null
             """;
-    /// Files vanish or change their kind while the service runs.
+    /// The exit statuses of rsync that are accepted while the service runs, when files may vanish or change their
+    /// type.
     private static final Set<Integer> FIRST_PASS_EXIT_STATUSES = Set.of(0, 23, 24);
 
     private Rsync() {}
 
-    /// @param side `source` or `target`
+    /// Checks that this node has rsync and libxxhash.
+    ///
+    /// @param side the node's role for the error message, such as `source` or `target`
     static void requireInstalled(String side) throws CopyRefusedException {
         if (!PipedProgram.isInstalled("rsync") || !XxHash.isInstalled()) {
             throw new CopyRefusedException(
@@ -41,7 +47,8 @@ final class Rsync {
                 "rsync on the source", Sandbox.forReading(root, tree.top()).wrapCommand(command), acceptedExitStatuses(pass));
     }
 
-    /// The target takes no options from the source. These are what the client of rsync 3.2 would pass through ssh.
+    /// Returns the rsync server for the target. The target accepts no options from the source, and uses the
+    /// options that the client of rsync 3.2 would pass through ssh.
     static PipedProgram receiverProgram(Pass pass, Path root, Path data) throws IOException {
         String letters = "-lWHogDtpAXXrSe.%sLsfxCIvu".formatted(pass == Pass.FIRST ? "i" : "");
         List<String> command = new ArrayList<>(List.of("rsync", "--server", letters));
@@ -50,9 +57,10 @@ final class Rsync {
         return new PipedProgram("rsync on the target", Sandbox.forWriting(root, data).wrapCommand(command), acceptedExitStatuses(pass));
     }
 
-    /// With the whole list ahead, rsync finds the file that a new name links to. But 3.2.7 then ends with a
-    /// protocol
-    /// error if hard links vanish meanwhile.
+    /// Returns the options that both ends of rsync use in a pass.
+    ///
+    /// Only the last pass builds the whole file list first, so that rsync finds the file to which a new hard link
+    /// refers. In that mode, rsync 3.2.7 fails with a protocol error if hard links vanish meanwhile.
     private static List<String> options(Pass pass) {
         List<String> options = new ArrayList<>(List.of("--numeric-ids", "--force", "--modify-window=-1"));
         options.addAll(

@@ -7,12 +7,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Confines a program that does what another node says. It sees one directory, as `/data`, and the host's programs,
-/// read-only. It has no network, no `/proc`, no devices and no other processes.
+/// Confines a program that processes untrusted input from another node. The program sees a single directory as
+/// `/data`, and the host's programs read-only. There is no network, no `/proc`, no device and no other process.
 ///
-/// @param root an own directory, which becomes the program's root
-/// @param mountOptions the options for `/data`
-/// @param capabilities all that the program keeps, as setpriv(1) names them
+/// @param root a dedicated directory, which becomes the program's root
+/// @param mountOptions the mount options for `/data`
+/// @param capabilities the only capabilities that the program keeps, as setpriv(1) names them
 record Sandbox(Path root, Path data, String mountOptions, String capabilities) {
     private static final List<String> SYSTEM_DIRECTORIES = List.of("usr", "bin", "sbin", "lib", "lib64");
     private static final String SCRIPT = """
@@ -26,22 +26,22 @@ record Sandbox(Path root, Path data, String mountOptions, String capabilities) {
             exec chroot "$root" setpriv --no-new-privs --inh-caps=-all "--bounding-set=-all,$capabilities" "$@"
             """.formatted(String.join(" ", SYSTEM_DIRECTORIES));
 
-    /// For reading a volume whose container may swap links in.
+    /// Returns a sandbox that reads a volume without following symlinks, which a running container may swap in.
     static Sandbox forReading(Path root, Path data) {
         return new Sandbox(root, data, "ro,nosymfollow", "+dac_override");
     }
 
-    /// For writing files with any owner, mode and kind.
+    /// Returns a sandbox with the capabilities to write files of any owner, mode and type.
     static Sandbox forWriting(Path root, Path data) {
         return new Sandbox(root, data, "rw", "+chown,+dac_override,+fowner,+fsetid,+mknod,+setfcap");
     }
 
-    /// The command line that runs `command` inside.
+    /// Prepares the sandbox's root directory, and returns the command line that runs `command` inside.
     List<String> wrapCommand(List<String> command) throws IOException {
         Files.createDirectories(root.resolve("data"));
         Path devNull = Files.createDirectories(root.resolve("dev")).resolve("null");
         if (!Files.exists(devNull)) {
-            // A shell reads it for a command in the background.
+            // A shell opens /dev/null as the stdin of a background command.
             Files.createFile(devNull);
         }
         for (String name : SYSTEM_DIRECTORIES) {

@@ -9,7 +9,7 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// Counts what a round writes, and ends it before the disk is full.
+/// Counts the bytes that a replication round writes, and aborts the round before the disk is full.
 final class SpaceMeter {
     static final int BUFFER_BYTES = 64 << 10;
 
@@ -36,7 +36,7 @@ final class SpaceMeter {
         }
     }
 
-    /// Writes a new file, whose bytes count.
+    /// Creates a file, and returns a buffered stream whose writes fail before the disk's reserve is used.
     DataOutputStream create(Path path, int bufferBytes) throws IOException {
         OutputStream file = Files.newOutputStream(path);
         var counted = new BlockOutput() {

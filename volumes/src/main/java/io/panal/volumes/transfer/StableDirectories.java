@@ -21,31 +21,38 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// One side's directories in which nothing changed during the first pass. If nothing has changed in one on either
-/// side since, and their sums are equal, the last pass leaves it out.
+/// The directories on one side of a volume copy in which nothing changed during the first pass. The last pass
+/// skips such a directory if both sides are still unchanged and have equal checksums.
 ///
-/// Finding that out takes one walk that only reads each file's inode number and ctime. No program can set a ctime.
+/// That check takes a single walk, which reads only each file's inode number and ctime. No program can set a
+/// ctime.
 record StableDirectories(Map<String, DirectoryChecksums> byPath) {
     static final StableDirectories NONE = new StableDirectories(Map.of());
 
-    /// A smaller volume is compared as quickly.
+    /// The number of files from which skipping directories pays off. A smaller volume is compared just as quickly
+    /// in full.
     static final int ENTRIES_MIN = 1000;
 
     private static final int ENTRIES_OF_DIRECTORY_MIN = 16;
     private static final int DIRECTORIES_MAX = 4000;
-    /// rsync gets these paths as patterns on its command line.
+    /// Matches the paths that are safe to pass to rsync as filter patterns on the command line.
     private static final Pattern SAFE_PATH = Pattern.compile("[\\w./ @+=-]{0,200}");
 
-    /// @param content the sum of all that is below a directory, as in [VolumeTree#checksum]
-    /// @param version changes with any change in or to the directory
+    /// The checksums of a directory's subtree.
+    ///
+    /// @param content the checksum of everything below the directory, as in [VolumeTree#checksum]
+    /// @param version the fingerprint of inode numbers and ctimes, which changes with any change in or to the
+    ///     directory
     record DirectoryChecksums(Checksum content, Checksum version) {}
 
-    /// The sum of a file's metadata and content; empty if the file may still change without a new ctime.
+    /// Computes the checksum of each file during the search for unchanged directories.
     interface EntryHasher {
+        /// Returns the checksum of a file's metadata and content, or empty if the file may still change
+        /// without a new ctime.
         Optional<Checksum> checksumOf(byte[] path, FileHandle file) throws IOException;
     }
 
-    /// A directory that the walk has not left yet.
+    /// Accumulates the checksums of a directory that the walk has not left yet.
     private static final class OpenDirectory {
         private final byte[] path;
         private Checksum content = Checksum.ZERO;
@@ -129,13 +136,14 @@ record StableDirectories(Map<String, DirectoryChecksums> byPath) {
         }
     }
 
+    /// Returns a hash of a file's inode number and ctime, which changes whenever the file does.
     static Checksum version(FileHandle.Inode inode) {
         long low = new SplittableRandom(inode.number()).nextLong() ^ inode.changedNanos();
         var mixed = new SplittableRandom(low);
         return new Checksum(mixed.nextLong(), mixed.nextLong());
     }
 
-    /// The trees in which nothing has changed since.
+    /// Walks the tree again, and returns only the recorded directories in which nothing has changed since.
     StableDirectories filterUnchanged(VolumeTree tree) throws IOException {
         if (byPath.isEmpty()) {
             return this;
@@ -149,7 +157,7 @@ record StableDirectories(Map<String, DirectoryChecksums> byPath) {
         return new StableDirectories(unchanged);
     }
 
-    /// The outermost of those that have the same content on the other side.
+    /// Returns the paths of the outermost directories whose content checksum is the same on the other side.
     Set<String> findEqualDirectories(StableDirectories other) {
         Set<String> equal = new TreeSet<>(byPath.keySet());
         equal.removeIf(path -> !contentOf(path).equals(other.contentOf(path)));
@@ -168,7 +176,7 @@ record StableDirectories(Map<String, DirectoryChecksums> byPath) {
                 .mapToObj(at -> path.substring(0, at));
     }
 
-    /// Only these paths.
+    /// Returns a copy that contains only the directories with the given paths.
     StableDirectories withOnly(Set<String> paths) {
         Map<String, DirectoryChecksums> kept = new HashMap<>(byPath);
         kept.keySet().retainAll(paths);

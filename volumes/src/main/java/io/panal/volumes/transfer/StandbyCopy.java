@@ -25,10 +25,12 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
-/// The copies of one standby on its node. One small file commits a round for all of them: until then they are as
-/// they were, and from then on their [Journal]s are applied, again if need be.
+/// Maintains the replicas of a group of volumes on the standby's node.
 ///
-/// Only one thread at a time may change it; any may ask.
+/// A small state file commits a replication round atomically for all volumes. Before the commit, the copies are
+/// unchanged. After the commit, the [Journal]s are applied, and applied again after a crash.
+///
+/// Only one thread at a time may change the copies, while any thread may query the state.
 public final class StandbyCopy {
     private static final System.Logger LOG = System.getLogger(StandbyCopy.class.getName());
     private static final String MARKER_FILE = "standby";
@@ -37,17 +39,24 @@ public final class StandbyCopy {
     private final Function<String, Path> directoryOfVolume;
     private final Runnable afterStep;
 
-    /// The last whole round.
+    /// The last committed replication round of a standby.
     ///
-    /// @param number 0 if there is none
-    /// @param capturedAfter the time from its start to the moment that it shows, at most
+    /// @param number the round's number; 0 if there is none
+    /// @param volumes the IDs of the round's volumes
+    /// @param capturedAfter the time from the round's start to the moment that the copy shows, at most
+    /// @param pause the time for which the source's containers were paused
     public record Round(long number, List<String> volumes, Duration capturedAfter, Duration pause) {}
 
-    /// The directory of a volume.
+    /// The state of a volume's root directory in a replication round.
+    ///
+    /// @param isFilled whether the directory contains any file
     record RootDirectory(long modifiedNanos, boolean isFilled) {}
 
-    /// @param volumes also those that have left the group, whose copies stay as they are
-    /// @param isApplied false while the journals of the round's volumes count
+    /// The content of a standby's state file.
+    ///
+    /// @param volumes the root directories by volume ID, including volumes that have left the group and whose
+    ///     copies stay unchanged
+    /// @param isApplied whether the journals of the round's volumes have been replayed
     record State(Round round, Map<String, RootDirectory> volumes, boolean isApplied) {
         State withJournalsApplied(Collection<String> completeVolumes) {
             Map<String, RootDirectory> kept = new TreeMap<>(volumes);
@@ -56,30 +65,35 @@ public final class StandbyCopy {
         }
     }
 
-    /// @param directoryOfVolume the directory of each volume, in which its copy is `_data`; all on the file system
-    /// of `state`
+    /// Opens the standby with the given state file, without accessing the disk.
+    ///
+    /// @param directoryOfVolume the function from a volume's ID to the directory that holds the copy as `_data`;
+    ///     all on the file system of `state`
     public StandbyCopy(Path state, Function<String, Path> directoryOfVolume) {
         this(state, directoryOfVolume, () -> {});
     }
 
-    /// @param afterStep called after each change on the disk
+    /// Opens a standby with a hook that observes each step.
+    ///
+    /// @param afterStep the callback to run after each change on disk
     StandbyCopy(Path state, Function<String, Path> directoryOfVolume, Runnable afterStep) {
         this.stateFile = new DurableFile(state);
         this.directoryOfVolume = directoryOfVolume;
         this.afterStep = afterStep;
     }
 
-    /// Whether a directory belongs to a standby, whole or not.
+    /// Returns whether a directory is marked as a standby's copy, complete or not.
     public static boolean isStandbyDirectory(Path place) {
         return Files.exists(place.resolve(MARKER_FILE));
     }
 
-    /// Returns whether the files are still those of the last round, also after the directory has become a volume.
+    /// Returns whether a copy's files are unchanged since the last replication round, even after the directory has
+    /// become a volume.
     public static boolean isUnchanged(Path place) throws IOException {
         return new StandbyFingerprint(place).isUnchanged();
     }
 
-    /// Makes a directory no standby any more, as before it is deleted.
+    /// Removes the marker that makes a directory a standby's copy, as before deleting the directory.
     public static void unmark(Path place) throws IOException {
         new DurableFile(place.resolve(MARKER_FILE)).remove();
     }
@@ -95,11 +109,12 @@ public final class StandbyCopy {
         afterStep.run();
     }
 
+    /// Reads the last committed replication round from disk. The number is 0 if there is none.
     public Round lastRound() throws IOException {
         return readState().round();
     }
 
-    /// Returns whether the last round has found no file in any of its volumes.
+    /// Returns whether all volumes were empty in the last replication round.
     public boolean isEmpty() throws IOException {
         State state = readState();
         return state.volumes().entrySet().stream()
@@ -107,7 +122,8 @@ public final class StandbyCopy {
                         && volume.getValue().isFilled());
     }
 
-    /// The volumes that have had a round, and whose copies nobody has deleted or emptied.
+    /// Returns the IDs of the volumes that have had a committed round, and whose copies were not deleted or
+    /// emptied since.
     public Set<String> completeVolumes() throws IOException {
         State state = readState();
         Set<String> whole = new TreeSet<>();
@@ -123,10 +139,12 @@ public final class StandbyCopy {
         return whole;
     }
 
-    /// Makes a round. An interrupt cancels it, unless it is committed.
+    /// Receives, commits and applies a replication round. A thread interrupt cancels the round only before the
+    /// commit.
     ///
-    /// @param from connected to a [RoundSender]
-    /// @throws CopyRefusedException also if the disk lacks room
+    /// @param volumes the IDs of the volumes to replicate
+    /// @param from a socket that is connected to a [RoundSender]
+    /// @throws CopyRefusedException if a retry is pointless, as when the disk lacks room
     public void receive(long round, List<String> volumes, Socket from) throws IOException, InterruptedException {
         TransferConnection wire = TransferConnection.over(from, TransferConnection.TIMEOUT);
         var received = new AtomicReference<Optional<State>>(Optional.empty());
@@ -154,6 +172,8 @@ public final class StandbyCopy {
         }
     }
 
+    /// Recovers from an earlier crash, receives a first copy of each incomplete volume, and opens a journal for
+    /// each volume.
     private void begin(List<String> volumes, TransferConnection wire, BlockReader blocks, Map<String, Journal> journals)
             throws IOException, InterruptedException {
         Rsync.requireInstalled("standby's");
@@ -209,7 +229,7 @@ public final class StandbyCopy {
         return Duration.ofMillis(Math.clamp(millis, 0, age.elapsed().toMillis()));
     }
 
-    /// Applies the journals if the disk says that they are committed, and deletes them.
+    /// Replays the journals if the state file marks the round as committed, and deletes the journals in any case.
     private void finishJournals(Map<String, Journal> journals) throws IOException {
         if (journals.isEmpty()) {
             return;
@@ -239,7 +259,7 @@ public final class StandbyCopy {
         afterStep.run();
     }
 
-    /// Ends the round that a crash has left.
+    /// Completes a committed round, or discards an uncommitted round, that a crash has left.
     private void recover() throws IOException {
         runUninterruptibly(() -> {
             Map<String, Journal> journals = new LinkedHashMap<>();
@@ -256,7 +276,10 @@ public final class StandbyCopy {
         });
     }
 
-    /// A journal that cannot be applied would fail every round. The source is there, so the copy begins again.
+    /// Completes a committed round after a crash. If that fails for a reason other than a full disk, deletes the
+    /// state so that the volumes are copied again.
+    ///
+    /// A damaged journal would otherwise fail every round, and the source is available at this point.
     private void recoverOrReset() throws IOException {
         try {
             if (!readState().isApplied()) {
@@ -271,7 +294,10 @@ public final class StandbyCopy {
         }
     }
 
-    /// Leaves the whole copies as the last round has found their volumes, and on the disk, for a take-over.
+    /// Brings each complete copy to the state of the last committed round, verifies the copy, and syncs the disk
+    /// for a failover.
+    ///
+    /// @throws IOException if a copy was changed from outside, or a journal cannot be applied
     public void prepareForFailover() throws IOException {
         if (completeVolumes().isEmpty()) {
             return;
@@ -297,7 +323,9 @@ public final class StandbyCopy {
         afterStep.run();
     }
 
+    /// An operation on a standby's files that a thread interrupt must not abort.
     private interface DiskOperation {
+        /// Executes the file operation, on a thread that is never interrupted.
         void run() throws IOException;
     }
 

@@ -10,14 +10,17 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.Set;
 
-/// The sum of a standby's names and of its files' times, as its last round has left them.
+/// Detects outside changes to a standby's copy, by a checksum of all paths and file modification times as of the
+/// last replication round.
 ///
-/// @param place has the copy as `_data`
+/// @param place the directory that contains the copy as `_data`
 record StandbyFingerprint(Path place) {
     void save() throws IOException {
         file().write(computeChecksum());
     }
 
+    /// Checks the copy against the saved checksum, if any.
+    ///
     /// @throws IOException if a file was added, deleted or written to since [#save]
     void verify() throws IOException {
         Optional<byte[]> saved = file().read();
@@ -28,7 +31,7 @@ record StandbyFingerprint(Path place) {
         }
     }
 
-    /// Returns whether a sum was saved, and no file was added, deleted or written to since.
+    /// Returns whether a checksum was saved, and no file was added, deleted or written to since.
     boolean isUnchanged() throws IOException {
         Optional<byte[]> saved = file().read();
         return saved.isPresent() && Arrays.equals(saved.get(), computeChecksum());

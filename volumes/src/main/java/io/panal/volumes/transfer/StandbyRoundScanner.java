@@ -18,20 +18,21 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 
-/// One round of one volume on its own node; [Journal] is the other side.
+/// Scans a volume on the source node during a standby replication round, and streams the changes to the standby's
+/// [Journal].
 ///
-/// It knows what the standby will have, so a scan needs no response. Each scan writes the contents that have
-/// changed since the one before. Only the names of the last scan count.
+/// The scanner keeps a model of the standby's files, so a scan needs no response. Each scan writes the contents
+/// that have changed since the previous scan. Only the file names of the last scan count.
 final class StandbyRoundScanner {
-    /// The memory of a name and its file, without the characters of its path.
+    /// The estimated heap memory for a directory entry and the entry's file, without the characters of the path.
     static final long NAME_BYTES = 240;
-    /// The memory that a scan adds for each directory.
+    /// The estimated heap memory that a scan needs for each directory.
     static final long DIRECTORY_BYTES = 200;
-    /// The memory that a scan adds for each new name of a file.
+    /// The estimated heap memory that a scan needs for each new name of a file.
     private static final long LINK_BYTES = 80;
 
     private final Map<String, StandbyPath> names = new HashMap<>();
-    /// The standby's large files by their attributes, which a new name does not change.
+    /// The standby's large files by the checksum of their attributes, to recognize a renamed file.
     private final Map<Checksum, StandbyFile> largeFilesByAttributes = new HashMap<>();
 
     private final Map<Long, StandbyFile> byInode = new HashMap<>();
@@ -40,25 +41,25 @@ final class StandbyRoundScanner {
     private final BlockReader blocks;
     private final PatchSender patches;
     private final MemoryAccount.Claim memory;
-    /// The memory of the latest scan, whose lists the next one replaces.
+    /// The memory that is charged for the latest scan's lists, which the next scan reuses.
     private long scanBytes;
 
     private int stagedCount;
     private int scanNumber;
     private boolean isPatched;
 
-    /// A file of the standby, as it will be after the changes so far.
+    /// The source's model of a file on the standby, as the file will be after the changes so far.
     private static final class StandbyFile {
         private final int kind;
         private String path;
         private long sizeBytes;
         private Checksum attributes = Checksum.ZERO;
         private Checksum content = Checksum.ZERO;
-        /// The last scan that has met its original; 0 while it has none.
+        /// The number of the last scan that saw the matching source file; 0 while no source file is matched.
         private int lastSeenScan;
-        /// Its original's ctime, if each change shows in that.
+        /// The source file's ctime if every later change will update the ctime; otherwise `Long.MIN_VALUE`.
         private long trustedCtimeNanos = Long.MIN_VALUE;
-        /// What a patched file gets at the end.
+        /// The attributes that a patched file gets at the end of the round.
         private Optional<Attributes> pendingAttributes = Optional.empty();
 
         StandbyFile(int kind, String path) {
@@ -71,11 +72,11 @@ final class StandbyRoundScanner {
         }
     }
 
-    /// A name that the standby has now.
+    /// A path that exists on the standby at the start of the round, with the file at that path.
     private static final class StandbyPath {
         private final String path;
         private final StandbyFile copy;
-        /// The last scan that has met it.
+        /// The number of the last scan that saw this path in the source volume.
         private int lastSeenScan;
 
         StandbyPath(String path, StandbyFile copy) {
@@ -84,6 +85,10 @@ final class StandbyRoundScanner {
         }
     }
 
+    /// A directory that a scan has found in the source volume.
+    ///
+    /// @param isNew whether the standby has no directory at this path
+    /// @param isInPlace whether the new directory needs btrfs's `C` (no copy-on-write) attribute
     private record Directory(String path, Attributes attributes, boolean isNew, boolean isInPlace) {}
 
     StandbyRoundScanner(OpenFile.FileSystem fileSystem, ChecksumStore checksums, BlockReader blocks, MemoryAccount.Claim memory) {
@@ -94,7 +99,7 @@ final class StandbyRoundScanner {
         this.patches = new PatchSender(blocks);
     }
 
-    /// Reads what [Journal#begin] wrote.
+    /// Reads the list of the standby's current files, as [Journal#begin] has written it.
     void readStandbyListing(DataInputStream in) throws IOException {
         Map<Long, StandbyFile> filesByStandbyInode = new HashMap<>();
         while (in.readBoolean()) {
@@ -111,7 +116,9 @@ final class StandbyRoundScanner {
         }
     }
 
-    /// @param responses the standby's, while the tasks run; empty for a tree that holds still
+    /// Walks the volume once, and writes the file contents that have changed since the previous scan.
+    ///
+    /// @param responses the stream from the standby, while the tasks run; empty for a paused volume or a snapshot
     Scan scan(VolumeTree tree, DataOutputStream out, Optional<DataInputStream> responses) throws IOException {
         scanNumber++;
         memory.recycle(scanBytes);
@@ -128,7 +135,7 @@ final class StandbyRoundScanner {
         return scan;
     }
 
-    /// One walk through the volume.
+    /// A single walk through the source volume, which collects the directories and links that the standby needs.
     final class Scan {
         private final Map<String, Directory> directories = new LinkedHashMap<>();
         private final Map<String, StandbyFile> links = new LinkedHashMap<>();
@@ -146,14 +153,15 @@ final class StandbyRoundScanner {
             this.responses = responses;
         }
 
-        /// Two scans with the same version show the volume as it was between them. Empty if a file is too young.
+        /// Returns a fingerprint of all inode numbers and ctimes. If two scans have the same fingerprint, the
+        /// volume did not change between both. Returns empty if a file is too recent for a reliable ctime.
         Optional<Checksum> version() {
             return areCtimesReliable ? Optional.of(version) : Optional.empty();
         }
 
-        /// Checks that no file has changed since this scan met it.
+        /// Checks that no file has changed since this scan visited the file.
         ///
-        /// @throws IOException if one has, so that the scan does not show one moment
+        /// @throws IOException if a file has changed, so that the scan does not show a single moment
         void requireUnchanged() throws IOException {
             Checksum[] present = {Checksum.ZERO};
             BiConsumer<byte[], FileHandle.Inode> add =
@@ -164,12 +172,13 @@ final class StandbyRoundScanner {
             }
         }
 
-        /// Whether the standby is like the volume already.
+        /// Returns whether the standby already equals the volume, so that the round has no changes.
         boolean isUnchanged() {
             return !isPatched && links.isEmpty() && changedDirectories.isEmpty() && entries == names.size();
         }
 
-        /// A file that has not changed since the scan before takes one system call.
+        /// Visits a file in a repeated scan, and opens the file only if the ctime has changed. An unchanged
+        /// file takes a single system call.
         private void visitIfChanged(byte[] bytes, FileHandle.Inode inode) {
             try {
                 String path = internPath(bytes);
@@ -190,7 +199,8 @@ final class StandbyRoundScanner {
             }
         }
 
-        /// Returns the standby's string for a path if it has one, so that each path is in memory once.
+        /// Decodes a path, and returns the existing string if the standby has that path, so that each path is
+        /// in memory once.
         private String internPath(byte[] bytes) {
             String path = new String(bytes, ISO_8859_1);
             StandbyPath name = names.get(path);
@@ -203,7 +213,10 @@ final class StandbyRoundScanner {
             scanBytes += bytes;
         }
 
-        /// @return what the standby has under this name
+        /// Counts a source path in this scan and in the fingerprint.
+        ///
+        /// @return the standby's file at this path, if any
+        /// @throws CopyRefusedException if the path is reserved for staging
         private Optional<StandbyFile> recordPath(String path, FileHandle.Inode inode) throws IOException {
             if (path.equals(Journal.STAGING_DIRECTORY)) {
                 throw new CopyRefusedException(
@@ -237,6 +250,8 @@ final class StandbyRoundScanner {
             }
         }
 
+        /// Records that a path must be linked to a file on the standby, unless the path already refers to that
+        /// file.
         private void planLink(String path, StandbyFile copy, Optional<StandbyFile> present) throws IOException {
             copy.lastSeenScan = scanNumber;
             if (!present.equals(Optional.of(copy))) {
@@ -245,7 +260,8 @@ final class StandbyRoundScanner {
             }
         }
 
-        /// Makes a file of the standby equal to this one. Sums decide, so a wrong guess only costs time.
+        /// Makes a file on the standby equal to a source file, by reusing, patching or creating the file. The
+        /// counterpart is a guess, but checksums decide, so a wrong guess only costs time.
         private StandbyFile syncFile(FileHandle file, Optional<StandbyFile> present) throws IOException {
             boolean isFileWatched =
                     checksums.find(file).isPresent() || (responses.isPresent() && FileSyncSource.armChangeDetection(file, fileSystem));
@@ -280,7 +296,8 @@ final class StandbyRoundScanner {
             return copy;
         }
 
-        /// False for a large file whose sum is not known: it is read only once, while it is patched.
+        /// Returns whether a file's content has the expected checksum. Returns false for a large file without
+        /// a cached checksum, so that the file is read only once, while being patched.
         private boolean hasContent(FileHandle file, Checksum expected) throws IOException {
             long size = file.facts().sizeBytes();
             Optional<Checksum> known = file.facts().isRegular() ? checksums.find(file) : Optional.of(Checksum.ZERO);
@@ -301,7 +318,10 @@ final class StandbyRoundScanner {
             return copy;
         }
 
-        /// The sums of the file's blocks from its last reading are the standby's, if they add up to its sum.
+        /// Writes the changed blocks of a large file as a patch.
+        ///
+        /// Reuses the block checksums from the file's last reading if their total matches the standby's copy.
+        /// Otherwise asks the standby for its checksums, or sends the whole file.
         private StandbyFile patch(FileHandle file, Attributes attributes, Optional<StandbyFile> guess) throws IOException {
             long size = attributes.sizeBytes();
             checksums.forget(file);
@@ -339,7 +359,10 @@ final class StandbyRoundScanner {
             }
         }
 
-        /// Sends the names that this scan, the last one, has found. It reads nothing of the volume.
+        /// Ends the round by sending the deletions, directories, links and attributes from this scan, which
+        /// must be the last. Reads nothing from the volume.
+        ///
+        /// @return the state of the volume's root directory
         StandbyCopy.RootDirectory conclude(DataOutputStream to) throws IOException {
             for (StandbyFile copy : byInode.values()) {
                 if (copy.pendingAttributes.isPresent()) {
@@ -392,6 +415,7 @@ final class StandbyRoundScanner {
         return Journal.STAGING_DIRECTORY + "/" + stagedCount;
     }
 
+    /// Gives a standby's file a hard link in the staging directory, unless the file is there already.
     private void stage(StandbyFile copy, DataOutputStream out) throws IOException {
         if (!VolumeTree.parent(copy.path).equals(Journal.STAGING_DIRECTORY)) {
             String path = nextStagingPath();

@@ -32,9 +32,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// The connection between the two sides of one pass: a stream of bytes each way, with heartbeats and failures beside.
+/// The connection between both sides of a volume copy: a byte stream in each direction, multiplexed with
+/// heartbeats and failure messages.
 ///
-/// A frame is a kind, a length and that many bytes. Heartbeats tell a side that works in silence from one that is gone.
+/// A frame consists of a type, a length and that many bytes. Heartbeats distinguish a peer that works silently
+/// from a dead peer.
 final class TransferConnection {
     static final Duration TIMEOUT = Duration.ofSeconds(30);
     static final int FRAME_BYTES = 65536;
@@ -47,8 +49,8 @@ final class TransferConnection {
     private static final int FAILED_FRAME = 3;
     private static final int REFUSED_FRAME = 4;
     private static final int ERROR_MESSAGE_BYTES_MAX = 2000;
-    /// The frames that one side reads, writes and queues at least, its [BlockReader#streamBuffer], and its walk's
-    /// names.
+    /// The memory that each side reserves at least: for the frames being read, written and queued, for
+    /// [BlockReader#streamBuffer], and for the names of a directory walk.
     private static final int BUFFER_BYTES = 6 * FRAME_BYTES + BlockReader.CHUNK_BYTES;
 
     private static final int QUEUED_FRAMES_MIN = 2;
@@ -69,8 +71,10 @@ final class TransferConnection {
     private BlockingQueue<byte[]> received = new ArrayBlockingQueue<>(QUEUED_FRAMES_MIN);
     private volatile boolean hasHeartbeatFailed;
 
-    /// What one side does in a pass.
+    /// The logic of the source or the target that runs over a transfer connection.
     interface ProtocolHandler {
+        /// Exchanges this side's messages until the pass or round is complete. An exception is forwarded to
+        /// the peer.
         void run() throws IOException, InterruptedException;
     }
 
@@ -81,7 +85,9 @@ final class TransferConnection {
         this.timeout = timeout;
     }
 
-    /// @param timeout how long the other side may be silent
+    /// Creates a transfer connection on a connected socket.
+    ///
+    /// @param timeout the time for which the peer may send nothing, not even a heartbeat
     static TransferConnection over(Socket socket, Duration timeout) throws IOException {
         socket.setSoTimeout((int) timeout.toMillis());
         socket.setTcpNoDelay(true);
@@ -101,10 +107,11 @@ final class TransferConnection {
         return new TransferConnection(Channels.newInputStream(source), Channels.newOutputStream(sink), both, TIMEOUT);
     }
 
-    /// Runs this side's work, and returns only when it has ended. Any failure reaches the other side and closes the
-    /// connection.
+    /// Runs this side's protocol with heartbeats, and returns only when the handler has ended. Any failure is sent
+    /// to the peer, and closes the connection.
     ///
-    /// The work gets a platform thread: it blocks in system calls, and its programs die with that thread.
+    /// The handler gets a platform thread, because the handler blocks in system calls, and child processes die
+    /// with that thread.
     void run(ProtocolHandler work) throws IOException, InterruptedException {
         try (var buffers = MemoryAccount.OF_DAEMON.open(owner, "the copy");
                 var readAhead = MemoryAccount.OF_DAEMON.open(MemoryOwner.CACHES, "the copy")) {
@@ -163,7 +170,7 @@ final class TransferConnection {
         }
     }
 
-    /// Sends heartbeats while the work runs, and then its result.
+    /// Sends heartbeats while this side's handler runs, and then a final frame with the success or failure.
     private void sendHeartbeats(CompletableFuture<Throwable> failure) {
         try {
             while (!workEnded.await(timeout.toMillis() / 10, TimeUnit.MILLISECONDS)) {
@@ -202,11 +209,12 @@ final class TransferConnection {
     }
 
     private void deliver(byte[] bytes) throws IOException, InterruptedException {
-        // After the work's end the rest is dropped, so that the other side gets as far as our result.
+        // After the handler has ended, further data is dropped, so that the peer is not blocked and reads this
+        // side's result.
         for (boolean isTaken = false; !isTaken && workEnded.getCount() > 0; ) {
             isTaken = received.offer(bytes, 1, TimeUnit.SECONDS);
             if (!isTaken && hasHeartbeatFailed) {
-                // Work that waits reads nothing, so the end of the stream would never be reached.
+                // A waiting handler reads nothing, so the end of the stream would never be reached.
                 throw new EOFException();
             }
         }
@@ -223,6 +231,7 @@ final class TransferConnection {
         };
     }
 
+    /// Signals a failure that the other side of the copy has reported, with that side's message.
     private static final class PeerFailure extends IOException {
         private static final long serialVersionUID = 1L;
 
@@ -253,7 +262,9 @@ final class TransferConnection {
         return sentBytes.get();
     }
 
-    /// Reads what [#writeBytes] wrote.
+    /// Reads a length-prefixed byte array, as [#writeBytes] writes it.
+    ///
+    /// @throws IOException if the length is negative or exceeds `limit`
     static byte[] readBytes(DataInputStream in, int limit) throws IOException {
         byte[] bytes = new byte[readLength(in, limit)];
         in.readFully(bytes);
@@ -273,11 +284,12 @@ final class TransferConnection {
         out.write(bytes);
     }
 
-    /// A stranger's bytes as one line of a message.
+    /// Converts untrusted bytes to a single printable line for an error message.
     static String printable(byte[] bytes) {
         return Printable.line(new String(bytes, UTF_8).strip());
     }
 
+    /// Splits the written bytes into data frames, and sends the frames to the peer.
     private final class FrameOutputStream extends BlockOutput {
 
         @Override
@@ -295,6 +307,7 @@ final class TransferConnection {
         }
     }
 
+    /// Reads the payload of the queued data frames as a continuous stream.
     private final class FrameInputStream extends InputStream {
         private ByteBuffer currentFrame = ByteBuffer.allocate(0);
 

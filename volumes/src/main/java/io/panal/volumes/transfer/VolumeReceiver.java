@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/// The target of one pass: it does what a [VolumeSender] asks, inside a staging directory.
+/// Runs the target side of a copy pass, by executing the requests of a [VolumeSender] inside a staging directory.
 public final class VolumeReceiver {
     private static final Set<Path> ACTIVE_STAGING_DIRECTORIES = ConcurrentHashMap.newKeySet();
 
@@ -39,14 +39,15 @@ public final class VolumeReceiver {
         this.progressTracker = new ProgressTracker(progress);
     }
 
-    /// Makes `_data` in `staging`; only after the last pass is it complete. Until then `incoming` beside it
-    /// holds sums, so delete `staging` with [Subvolumes#delete]. A failure closes the socket.
+    /// Receives a copy pass into `_data` in `staging`. The copy is complete only after the last pass. Until then,
+    /// the sibling directory `incoming` holds checksums, so delete `staging` with [Subvolumes#delete].
     ///
-    /// An interrupt or the socket's closing cancels the pass. When this method returns or throws, nothing writes.
+    /// A failure closes the socket. A thread interrupt or closing the socket cancels the pass. When this method
+    /// returns or throws, nothing writes any more.
     ///
-    /// @param from connected, and for this call only
-    /// @param staging may be missing, or hold what any earlier pass has left
-    /// @throws CopyRefusedException if another attempt is pointless
+    /// @param from a connected socket for this call only
+    /// @param staging a directory that may be missing, or hold the remains of any earlier pass
+    /// @throws CopyRefusedException if a retry is pointless
     public static void receive(Pass pass, Socket from, Path staging, Progress progress)
             throws IOException, InterruptedException {
         receive(pass, TransferConnection.over(from, TransferConnection.TIMEOUT), staging, progress);
@@ -57,7 +58,8 @@ public final class VolumeReceiver {
         receive(pass, wire, staging, progress, DiskSpacePolicy.OF_TARGET);
     }
 
-    /// For a copy beside its volume, whose users need room too.
+    /// Receives a copy pass on the volume's own node, and leaves enough disk space for the containers that use the
+    /// volume.
     static void receiveLocally(Pass pass, TransferConnection wire, Path staging) throws IOException, InterruptedException {
         receive(pass, wire, staging, (_, _) -> {}, DiskSpacePolicy.OF_SOURCE);
     }
@@ -79,7 +81,7 @@ public final class VolumeReceiver {
         });
     }
 
-    /// The first pass of a standby, on a wire that runs.
+    /// Receives the initial copy for a standby as a first pass. Must be called inside [TransferConnection#run].
     static void seed(TransferConnection wire, Path staging, BlockReader blocks) throws IOException, InterruptedException {
         new VolumeReceiver(Pass.FIRST, wire, staging, (_, _) -> {}, DiskSpacePolicy.OF_STANDBY).serve(blocks);
     }

@@ -16,10 +16,11 @@ import java.util.Optional;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// The source of one move. It remembers which files it has read, which makes the last pass short; a new sender is
-/// slower, but just as right.
+/// Runs the source side of a volume's move or local copy. The sender caches the checksums of the files already
+/// read, which shortens the last pass; a new sender is slower, but equally correct.
 ///
-/// An interrupt or the socket's closing cancels a pass. When a method returns or throws, its programs have ended.
+/// A thread interrupt or closing the socket cancels a pass. When a method returns or throws, all child processes
+/// have exited.
 public final class VolumeSender implements Closeable {
     private static final System.Logger LOG = System.getLogger(VolumeSender.class.getName());
     private static final int FIRST_PASS_ITERATIONS_MAX = 6;
@@ -31,32 +32,40 @@ public final class VolumeSender implements Closeable {
     private final Optional<Flush> flush;
     private StableDirectories stableDirectories = StableDirectories.NONE;
 
-    /// Makes the volume's users write out what they would otherwise write when they stop.
+    /// Makes the applications on a volume write out the data that they would otherwise write at shutdown.
     public interface Flush {
+        /// Flushes the applications' buffered data to the volume, and waits for completion.
         void run() throws IOException, InterruptedException;
     }
 
-    /// @param scratch an own directory on the volume's file system; it need not exist
+    /// Creates a sender for a volume's data directory, without a flush command.
+    ///
+    /// @param scratch a dedicated directory on the volume's file system, which need not exist
     public VolumeSender(Path data, Path scratch) {
         this(data, scratch, Optional.empty());
     }
 
-    /// @param flush runs before the last round of the first pass
+    /// Creates a sender for a volume's data directory.
+    ///
+    /// @param scratch a dedicated directory on the volume's file system, which need not exist
+    /// @param flush the action to run before the last iteration of the first pass
     public VolumeSender(Path data, Path scratch, Optional<Flush> flush) {
         this.tree = new VolumeTree(data);
         this.scratch = scratch;
         this.flush = flush;
     }
 
-    /// Sends to a [VolumeReceiver], and returns when that has finished the pass. A failure closes the socket.
+    /// Sends a copy pass to a [VolumeReceiver], and returns when the receiver has finished the pass. A failure
+    /// closes the socket.
     ///
-    /// @param to connected, and for this call only
-    /// @throws CopyRefusedException if another attempt is pointless
+    /// @param to a connected socket for this call only
+    /// @throws CopyRefusedException if a retry is pointless
     public void send(Pass pass, Socket to) throws IOException, InterruptedException {
         send(pass, TransferConnection.over(to, TransferConnection.TIMEOUT));
     }
 
-    /// The same on this host: makes `_data` in `staging`, and leaves [DiskSpacePolicy#reserveForServices] free.
+    /// Runs a copy pass into `_data` in a staging directory on this host, and leaves
+    /// [DiskSpacePolicy#reserveForServices] bytes of the disk free.
     public void copyTo(Pass pass, Path staging) throws IOException, InterruptedException {
         Pipe toReceiver = Pipe.open();
         Pipe toSender = Pipe.open();
@@ -90,7 +99,7 @@ public final class VolumeSender implements Closeable {
         }
     }
 
-    /// Makes the first copy of a standby, on a wire that runs.
+    /// Sends the initial copy for a standby as a first pass. Must be called inside [TransferConnection#run].
     static void seed(TransferConnection wire, Path data, Path scratch) throws IOException, InterruptedException {
         var sender = new VolumeSender(data, scratch);
         try {
@@ -100,7 +109,8 @@ public final class VolumeSender implements Closeable {
         }
     }
 
-    /// One pass, on a wire that runs.
+    /// Runs the source's protocol for a pass, from the handshake to the final request. Must be called inside
+    /// [TransferConnection#run].
     void runPass(Pass pass, TransferConnection wire) throws IOException, InterruptedException {
         Rsync.requireInstalled("source");
         if (!Files.isDirectory(tree.top())) {
@@ -119,7 +129,9 @@ public final class VolumeSender implements Closeable {
         sendAndAwaitAck(Request.FINISH, wire);
     }
 
-    /// Each round sends what has changed during the one before, as long as rounds get shorter.
+    /// Copies the live volume in iterations, as long as the iterations get shorter. Each iteration sends the
+    /// changes made during the previous iteration. Then records the unchanged directories, and copies the result
+    /// of the flush command.
     private void runFirstPass(TransferConnection wire, FileSyncSource files) throws IOException, InterruptedException {
         Duration before = Duration.ZERO;
         boolean isOver = false;
@@ -146,6 +158,8 @@ public final class VolumeSender implements Closeable {
         }
     }
 
+    /// Sends the remaining changes, and verifies the copy by checksum. After a mismatch, compares all files again
+    /// once.
     private void runLastPass(TransferConnection wire, FileSyncSource files) throws IOException, InterruptedException {
         files.negotiateSkippedDirectories(stableDirectories);
         files.syncOnce(false, scratch.resolve("root"));

@@ -17,11 +17,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 
-/// The files of a volume or of its copy. No path through it follows a link. Each character of a path is a byte.
+/// Accesses the files of a volume or of a copy without following any symlink. Each character of a path is a byte.
 ///
-/// @param skipped directories whose content no walk visits
+/// @param top the root directory
+/// @param skipped the directories whose content no walk visits
 record VolumeTree(Path top, Set<String> skipped) {
-    /// The memory that it takes to remember a file with several names.
+    /// The estimated heap memory for tracking a file with several hard links.
     static final int INODE_ENTRY_BYTES = 112;
 
     private static final int DEPTH_MAX = 128;
@@ -30,22 +31,33 @@ record VolumeTree(Path top, Set<String> skipped) {
         this(top, Set.of());
     }
 
+    /// Receives each file and directory during a walk through a volume.
     interface Visitor {
+        /// Handles a file or directory of the walk.
+        ///
+        /// @param path the path relative to the volume; empty for the root
         void visit(byte[] path, FileHandle file) throws IOException;
     }
 
-    /// Finds the sum of a regular file's content.
+    /// Supplies the checksums of file contents for the checksum of a tree.
     interface ContentHasher {
+        /// Returns the checksum of a regular file's content, computed or cached.
         Checksum checksumOf(FileHandle file) throws IOException;
     }
 
-    /// @return the bytes that the files take on the disk
-    /// @throws CopyRefusedException if the tree contains what no copy would keep
+    /// Visits each file and directory, except the content of skipped directories.
+    ///
+    /// @return the bytes that the files take on disk
+    /// @throws CopyRefusedException if the tree has a nested mount or subvolume, or a path that is too long or
+    ///     deep to copy
     long walk(Visitor visitor) throws IOException {
         return walk(visitor, Optional.empty());
     }
 
-    /// @param files as in [FileTrees#walkUnordered]; what it gets is neither checked nor counted
+    /// Visits the tree, optionally with a cheaper callback for entries other than directories, and returns the
+    /// bytes on disk.
+    ///
+    /// @param files the callback as in [FileTrees#walkUnordered], whose entries are neither validated nor counted
     long walk(Visitor visitor, Optional<BiConsumer<byte[], FileHandle.Inode>> files) throws IOException {
         long[] device = {0};
         long[] bytes = {0};
@@ -81,7 +93,8 @@ record VolumeTree(Path top, Set<String> skipped) {
         return new String(path, ISO_8859_1).chars().filter(character -> character == '/').count();
     }
 
-    /// The sum of all names with their metadata and contents, and of which names share a file.
+    /// Returns the checksum of the whole tree: all paths with metadata and content, and which paths are hard links
+    /// to the same file.
     Checksum checksum(ContentHasher contents) throws IOException {
         try (var budget = new ListBudget()) {
             return checksum(contents, budget);
@@ -110,13 +123,15 @@ record VolumeTree(Path top, Set<String> skipped) {
                 .reduce(total[0], Checksum::plus);
     }
 
-    /// The sum of one name with its metadata and content.
+    /// Returns the checksum of a single path with the file's metadata and content.
     static Checksum entryChecksum(byte[] path, FileHandle file, ContentHasher contents) throws IOException {
         Checksum metadata = FileEntry.Metadata.of(path, file).checksum();
         return file.facts().isRegular() ? metadata.hashWith(contents.checksumOf(file)) : metadata;
     }
 
-    /// @return empty also if a directory of the path is a link, or no directory
+    /// Opens a handle for a path without following symlinks.
+    ///
+    /// @return empty if the path is missing, or a parent in the path is a symlink or no directory
     Optional<FileHandle> find(String path) throws IOException {
         try (FileHandle start = FileHandle.of(top.toString().getBytes(UTF_8))) {
             return Optional.of(start.resolveNoFollow((path.isEmpty() ? "." : path).getBytes(ISO_8859_1)));
@@ -139,7 +154,9 @@ record VolumeTree(Path top, Set<String> skipped) {
         }
     }
 
-    /// Creates an empty file of any kind, for its owner only.
+    /// Creates an empty file, directory, symlink or special file, with access for the owner only.
+    ///
+    /// @param attributes the source of the file type, the symlink target and the device numbers
     void create(String path, Attributes attributes) throws IOException {
         byte[] name = name(path).getBytes(ISO_8859_1);
         try (FileHandle parent = require(parent(path))) {
@@ -182,7 +199,7 @@ record VolumeTree(Path top, Set<String> skipped) {
         }
     }
 
-    /// Whether a file on btrfs has the `C` attribute.
+    /// Returns whether a file or directory on btrfs has the `C` attribute, which disables copy-on-write.
     static boolean isNoCow(FileHandle file) throws IOException {
         if (!file.facts().isRegular() && !file.facts().isDirectory()) {
             return false;

@@ -19,14 +19,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Which locks Panal removes, with the host's restic.
+/// Tests which repository locks Panal removes as stale, using the host's restic.
 @Timeout(300)
 @RequiresRoot
 class ResticLocksTest {
     private static final String AWAIT_LOCK = "until ls repository/locks | grep -qv tmp; do sleep 0.05; done";
 
-    /// restic's clock cannot be set, so this writes the lock of the host `$1`, `$2` minutes old, with a process id
-    /// that no process here has. Source: restic's design document, "Keys, Encryption and MAC".
+    /// A shell script that forges a restic lock of the host `$1`, `$2` minutes old, with an unused PID. The script
+    /// is needed because restic's clock cannot be set. Source: restic's design document, "Keys, Encryption and
+    /// MAC".
     private static final String WRITE_LOCK = """
             restic -q --no-cache --no-lock cat masterkey >key
             key() { sed -n "s/.*\\"$1\\": \\"\\(.*\\)\\".*/\\1/p" key | base64 -d | hex; }

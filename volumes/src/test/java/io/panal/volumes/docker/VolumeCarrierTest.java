@@ -15,7 +15,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What needs no running Docker; `CarryIT` has the rest.
+/// Tests handing volumes over from Docker to Panal, in the cases that need no running Docker. `CarryIT` covers the
+/// other cases.
 class VolumeCarrierTest {
     private final Path docker;
     private final Path data;

@@ -12,6 +12,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/// Tests how a node classifies the content of a local volume that is about to be pinned.
 class VolumeCopiesTest {
     @Test
     void aPreviouslyUnpinnedVolumeCanBePinned(@TempDir Path directory) throws IOException {

@@ -17,7 +17,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// What the tests of copies share. Python makes and describes the trees, so that no code under test judges itself.
+/// Provides shared fixtures for the volume transfer tests. Python creates and describes the file trees, so that
+/// the verification is independent of the code under test.
 final class Copies {
     private static final String PRELUDE = """
             import os, sys, stat, mmap, socket, struct, hashlib, random, shutil, fcntl
@@ -44,7 +45,7 @@ final class Copies {
             show(b'.')
             """;
 
-    /// One of each kind of file, and each kind of attribute.
+    /// A Python script that creates a tree with every file type and every kind of attribute.
     static final String CREATE_ALL_FILE_TYPES = """
             os.makedirs('a/b/empty')
             put('a/large', noise(3 * M + 5)); put('a/small', b'small'); put('nothing', b'')
@@ -66,7 +67,8 @@ final class Copies {
             os.chown('.', 999, 998); os.chmod('.', 0o2710); os.setxattr('.', 'user.top', b'1')
             """;
 
-    /// What a service may do to [#CREATE_ALL_FILE_TYPES] between two passes.
+    /// A Python script that modifies the tree of [#CREATE_ALL_FILE_TYPES], as a running service might between two
+    /// copy passes.
     static final String MODIFY_FILES = """
             def unnoticed(name, content, at):
                 before = os.stat(name)
@@ -116,7 +118,7 @@ final class Copies {
         assertThat(staging.toFile().list()).containsExactly("_data");
     }
 
-    /// The two ends of a connection.
+    /// Holds both sockets of a loopback TCP connection between a transfer's source and target.
     record Connection(Socket source, Socket target) implements AutoCloseable {
         static Connection open() throws IOException {
             try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -131,7 +133,7 @@ final class Copies {
         }
     }
 
-    /// Work on a thread of its own.
+    /// Runs the sending or the receiving side of a transfer on a separate thread.
     record TransferThread(Thread thread, FutureTask<Boolean> result) {
         static TransferThread start(TransferConnection.ProtocolHandler work) {
             var result = new FutureTask<>((Callable<Boolean>) () -> {
@@ -147,9 +149,9 @@ final class Copies {
         }
     }
 
-    /// Runs a pass over TCP.
+    /// Runs a copy pass from the sender into the staging directory over TCP.
     ///
-    /// @return how many bytes the target has read from the connection
+    /// @return the number of bytes that the target read from the connection
     static long runPass(Pass pass, VolumeSender sender, Path staging) throws Exception {
         var bytes = new AtomicLong();
         try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
@@ -178,7 +180,7 @@ final class Copies {
         };
     }
 
-    /// The processes that run in a sandbox below this directory.
+    /// Returns the processes whose sandbox root is below the directory.
     static List<ProcessHandle> sandboxedProcesses(Path directory) {
         return ProcessHandle.allProcesses()
                 .filter(process -> {

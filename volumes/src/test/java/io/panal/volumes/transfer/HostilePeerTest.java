@@ -27,7 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The other node of a copy lies, falls silent or dies. Marker files show what it could reach.
+/// Tests volume transfers with a peer node that is malicious, unresponsive or dead. Marker files reveal any access
+/// outside the volume.
 @Timeout(60)
 @RequiresRoot
 class HostilePeerTest {
@@ -36,7 +37,8 @@ class HostilePeerTest {
     @TempDir
     Path testDirectory;
 
-    /// Each attempt that succeeds prints its name.
+    /// Attempts various accesses from inside the sandbox, and returns the name of each successful attempt on a
+    /// separate line.
     private String probeSandbox(Sandbox sandbox) throws Exception {
         python(testDirectory, """
                 put('marker', b'untouched'); os.mkdir('data'); put('data/own', b'own')
@@ -124,7 +126,7 @@ class HostilePeerTest {
                         // rsync's input ends at once.
                         wire.out.writeInt(0);
                         wire.out.writeUTF("");
-                        // The answer to the flush, and a count that ends the next round.
+                        // The response to the flush, and a count that ends the next round.
                         wire.out.write(new byte[2]);
                         wire.out.writeInt(-1);
                         wire.out.flush();
@@ -224,7 +226,8 @@ class HostilePeerTest {
         }
     }
 
-    /// Runs a program that ignores its input and leaves a child in a session of its own.
+    /// A fake daemon that runs a sandboxed program. The program ignores stdin, and starts a child process in a
+    /// separate session.
     static final class Daemon {
         private Daemon() {}
 

@@ -35,8 +35,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Rounds between real file systems on loop devices. A copy of a device's file is what a power failure would
-/// leave.
+/// Tests standby replication rounds between real file systems on loop devices. A copy of a device's backing file
+/// simulates the state after a power failure.
 @Timeout(200)
 @RequiresRoot
 class StandbyCopyTest {
@@ -144,7 +144,7 @@ class StandbyCopyTest {
         }
     }
 
-    /// @return the bytes that the standby's node has read
+    /// Runs a replication round, and returns the number of bytes that the standby's node received.
     private long runRound() throws Exception {
         var bytes = new AtomicLong();
         try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
@@ -161,7 +161,8 @@ class StandbyCopyTest {
         return bytes.get();
     }
 
-    /// A round whose pause comes after these changes, however slow the host is.
+    /// Runs a replication round in which the Python script `changes` runs just before the containers' pause,
+    /// regardless of the host's speed.
     private long runRoundWithPause(String changes) throws Exception {
         Process busy = Copies.startPython(
                 data("a"), "import time\nos.utime('.'); print()\nwhile True: os.utime('.'); time.sleep(0.02)");

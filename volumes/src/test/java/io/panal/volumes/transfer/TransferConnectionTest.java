@@ -11,6 +11,7 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/// Tests that a volume transfer connection aborts blocked work when the peer disconnects.
 class TransferConnectionTest {
     @Test
     @Timeout(60)

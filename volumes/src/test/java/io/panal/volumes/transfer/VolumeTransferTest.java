@@ -38,7 +38,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Copies between real file systems: `ext4`, `btrfs` and `btrfs2` on loop devices, so that each flush is their own.
+/// Tests volume transfers between real file systems. `ext4`, `btrfs` and `btrfs2` are on separate loop devices, so
+/// that a flush affects only the file system under test.
 @RequiresRoot
 class VolumeTransferTest {
     private static final Logger SENDER_LOG = Logger.getLogger(VolumeSender.class.getName());
@@ -47,7 +48,8 @@ class VolumeTransferTest {
     @TempDir
     static Path disks;
 
-    /// A repair would hide a fault of the usual way.
+    /// The repair warnings that the sender has logged. Tests assert that the list is empty, because a repair would
+    /// hide a bug in the normal copy path.
     private final List<String> repairs = new ArrayList<>();
 
     private final Handler repairRecorder = new Handler() {
@@ -166,13 +168,14 @@ class VolumeTransferTest {
         assertThat(runPass(Pass.LAST, sender(data), staging)).isLessThan(3 << 20);
         assertCopied(data, staging);
 
-        // The target's answer was lost, and the service has run again.
+        // The target's response was lost, and the service has run again.
         python(data, "put('big', b'again', 9 * M)");
         runPass(Pass.LAST, sender(data), staging);
         assertCopied(data, staging);
     }
 
-    /// Each directory has one kind of change between the passes; `still` has none, and is left out.
+    /// Verifies that the last pass detects every kind of change, while skipping unchanged directories. Each
+    /// directory gets a different kind of change between the passes; `still` gets no change, and must be skipped.
     @Test
     void theLastPassDetectsEveryChangeInAPreviouslyIdleDirectory() throws Exception {
         Path data = createVolume("ext4", """
@@ -295,7 +298,7 @@ class VolumeTransferTest {
         var reports = new AtomicLong();
         Progress writing = (_, _) -> {
             try {
-                // The size stays, so that rsync is content.
+                // Keeps the size unchanged, so that rsync reports no error.
                 String text = "%09d".formatted(reports.incrementAndGet());
                 Files.writeString(data.resolve("counter"), text, StandardOpenOption.WRITE);
                 Files.setLastModifiedTime(data.resolve("counter"), FileTime.fromMillis(reports.get()));

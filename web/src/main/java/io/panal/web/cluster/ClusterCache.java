@@ -13,9 +13,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.databind.node.ObjectNode;
 
-/// What a manager has answered so far, and its picture. Only the services that have changed are drawn again.
+/// Caches a manager's lists of nodes, services, tasks and networks, and converts the lists to the dashboard's
+/// [Picture]. Only changed services are converted again.
 final class ClusterCache {
-    /// The most crashes that are counted for one slot; more are told as "at least".
+    /// Limits the crashes that are counted for a slot. A higher count is displayed as "at least".
     private static final int CRASHES_PER_SLOT_MAX = 100;
 
     private final Map<String, JsonObject> services = new LinkedHashMap<>();
@@ -25,20 +26,26 @@ final class ClusterCache {
     private Map<String, ObjectNode> networks = Map.of();
     private DownNodes down = DownNodes.NONE;
 
+    /// The dashboard's cached JSON for a service.
+    ///
+    /// @param tasks the displayed tasks by ID
+    /// @param failures the failed tasks by ID
     private record RenderedService(ObjectNode service, Map<String, ObjectNode> tasks, Map<String, ObjectNode> failures) {}
 
     boolean hasService(String id) {
         return services.containsKey(id);
     }
 
-    /// As of the last sighting.
+    /// Returns whether a service was in a crash loop as of the last call of [#buildSnapshot].
     boolean isCrashing(String service) {
         RenderedService drawing = renderedServices.get(service);
         return drawing != null
                 && drawing.service().path("condition").asString().equals(ServiceCondition.CRASHING.apiName());
     }
 
-    /// @return the services that were not known before
+    /// Merges the response to a list query into the cache.
+    ///
+    /// @return the IDs of the services that were not cached before
     Set<String> accept(ListQuery question, List<JsonObject> response) {
         switch (question.part()) {
             case NODES -> acceptNodes(question, response);
@@ -79,8 +86,8 @@ final class ClusterCache {
         }
     }
 
-    /// Docker does not count a loop's crashes, and keeps only the last few, so the copy keeps those that it has
-    /// seen.
+    /// Returns a service's listed tasks, plus the cached crashed tasks that the manager has deleted since. Docker
+    /// does not count the crashes of a loop, and keeps only the last few tasks.
     private List<ListedTask> withForgottenCrashes(String service, List<ListedTask> listed) {
         Set<String> ids = listed.stream().map(ListedTask::id).collect(Collectors.toSet());
         Stream<ListedTask> forgotten = tasks.getOrDefault(service, List.of()).stream()
@@ -113,11 +120,12 @@ final class ClusterCache {
         return added;
     }
 
-    /// The services about which the answer tells everything.
+    /// Returns the IDs of the services for which the response to a query is complete.
     private static Set<String> servicesCoveredBy(ListQuery question, Set<String> all) {
         return new HashSet<>(question instanceof ListQuery.OfServices some ? some.services() : all);
     }
 
+    /// Returns the dashboard's current picture of the cluster, with all failed tasks.
     ClusterObservation buildSnapshot(Instant now) {
         // A crash loop ends, and a failure is forgotten, without an event.
         renderedServices.values().removeIf(rendered -> rendered.service().hasNonNull("failures"));

@@ -14,19 +14,21 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps a copy of a cluster up to date, through whichever manager answers. Use it in one thread; no method blocks.
+/// Keeps a cache of a cluster's state up to date, through any manager that responds. Not thread-safe; no method
+/// blocks.
 ///
-/// It does not give up an answer because it is late. It asks all managers meanwhile, and changes to one whose answer
-/// overtakes the late one. So a slow manager keeps the picture moving, and a frozen one is left within seconds.
+/// A late request is not cancelled. The reader probes all managers meanwhile, and switches to a manager whose
+/// response arrives first. So a slow manager still updates the dashboard, and a frozen manager is abandoned within
+/// seconds.
 final class ClusterReader {
-    /// An answer is late after this time, and after twice the time of the last one.
+    /// The wait after which a response counts as late, in addition to twice the latency of the last response.
     private static final Duration LATE_AFTER = Duration.ofSeconds(2);
 
     private static final Duration UNREACHABLE_AFTER = Duration.ofSeconds(8);
     private static final Duration SEARCH_INTERVAL = Duration.ofSeconds(3);
     private static final Duration RETRY_DELAY = Duration.ofMillis(500);
-    /// A stream of events that a firewall has dropped looks like a quiet cluster, so it is opened anew after
-    /// this time.
+    /// The interval at which the event stream is reopened, because a stream that a firewall has dropped looks like
+    /// a quiet cluster.
     private static final Duration RENEWAL_INTERVAL = Duration.ofMinutes(2);
 
     private final ManagerSelector managers;
@@ -38,16 +40,23 @@ final class ClusterReader {
     private Optional<Duration> upToDateAt = Optional.empty();
     private Duration latency = Duration.ZERO;
 
-    /// What other threads tell the reader.
+    /// A result that a background thread delivers to the [ClusterReader].
     sealed interface Report {
+        /// Delivers a notification from the connections to a manager.
         record FromConnection(ManagerConnection connection, Notification notification) implements Report {}
 
+        /// Reports that a search has found a responding manager.
+        ///
+        /// @param began the monotonic time at which the search started
         record Found(DaemonAddress manager, Duration began) implements Report {}
 
+        /// Reports that no manager has responded to a search.
+        ///
+        /// @param began the monotonic time at which the search started
         record NotFound(IOException failure, Duration began) implements Report {}
     }
 
-    /// The time with one manager.
+    /// The connections, the request schedule and the cache that last while the reader uses the same manager.
     private static final class ManagerSession {
         final ManagerConnection connection;
         final RefreshSchedule plan = new RefreshSchedule();
@@ -61,16 +70,20 @@ final class ClusterReader {
         }
     }
 
-    /// @param reports is called on other threads, and must hand each to [#accept]
+    /// Creates a reader that searches for a manager at the first [#step].
+    ///
+    /// @param reports the callback for other threads, which must pass each report to [#accept] on the reader's
+    ///     thread
     ClusterReader(ManagerSelector managers, Consumer<Report> reports, Duration now) {
         this.managers = managers;
         this.reports = reports;
         this.nextSearch = now;
     }
 
-    /// Asks what is due.
+    /// Sends the requests that are due, and searches for another manager if there is none or responses are late.
     ///
-    /// @return when to call this again at the latest, if a question waits for its time
+    /// @param isWatched whether any browser is viewing the cluster
+    /// @return the latest time for the next call, if a request is scheduled
     Optional<Duration> step(Duration now, boolean isWatched) {
         ManagerSession current = session;
         boolean isLate = hasWaited(LATE_AFTER, now);
@@ -86,7 +99,7 @@ final class ClusterReader {
         if (current == null) {
             return Optional.of(nextSearch);
         }
-        // A list that stays without an answer for so long has lost its connection.
+        // A list request without a response for so long has lost its connection.
         boolean isRenewed = now.minus(current.listenedAt).compareTo(RENEWAL_INTERVAL) > 0;
         if (isRenewed && !current.plan.hasReadSince(current.listenedAt)) {
             disconnect(now);
@@ -108,6 +121,7 @@ final class ClusterReader {
         return current.isListening ? current.plan.waitingSince() : Optional.of(current.listenedAt);
     }
 
+    /// Returns whether the oldest pending request is older than `time` plus twice the last latency.
     private boolean hasWaited(Duration time, Duration now) {
         return waitingSince()
                 .filter(since -> since.plus(time).plus(latency.multipliedBy(2)).compareTo(now) < 0)
@@ -154,7 +168,7 @@ final class ClusterReader {
         }
     }
 
-    /// Whether nothing has answered since a search began.
+    /// Returns whether no response has arrived since a search for a manager began.
     private boolean isSearchStillNeeded(Duration began) {
         return waitingSince().filter(since -> since.compareTo(began) <= 0).isPresent();
     }
@@ -211,7 +225,7 @@ final class ClusterReader {
         readError = Optional.of(Objects.requireNonNullElse(failure.getMessage(), ""));
     }
 
-    /// Closes the connections. The next step opens others.
+    /// Closes the connections to the current manager. The next [#step] opens new connections.
     void disconnect(Duration now) {
         ManagerSession previous = session;
         session = null;
@@ -223,9 +237,9 @@ final class ClusterReader {
         }
     }
 
-    /// The cluster as far as it is known.
+    /// Returns the latest known state of the cluster, marked as unreachable after a failure.
     ///
-    /// @param last stays while there is nothing better
+    /// @param last the previous result, which is reused while there is no complete newer state
     ClusterObservation snapshot(ClusterObservation last, Instant now) {
         ManagerSession current = session;
         if (readError.isPresent()) {
@@ -234,12 +248,13 @@ final class ClusterReader {
         return current != null && current.plan.isComplete() ? current.cache.buildSnapshot(now) : last;
     }
 
-    /// The sighting contains all that happened before this time; empty before the first one.
+    /// Returns the monotonic time up to which the cached state contains all changes, or empty before the first
+    /// complete read.
     Optional<Duration> upToDateAt() {
         return upToDateAt;
     }
 
-    /// How long an answer takes.
+    /// Returns the most recently measured response time of the manager.
     Duration latency() {
         return latency;
     }

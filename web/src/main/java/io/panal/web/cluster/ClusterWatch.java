@@ -14,12 +14,12 @@ import java.util.function.Consumer;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Watches one cluster for all viewers.
+/// Watches a cluster on a single thread, and broadcasts the changes to all dashboard viewers.
 ///
-/// Without viewers it checks less often, so that the next viewer gets the last minutes' history. After these
-/// minutes it stops.
+/// Without viewers, the watch polls less often, so that the next viewer still gets the recent history. After ten
+/// minutes without viewers, polling stops.
 public final class ClusterWatch implements AutoCloseable {
-    /// Viewers hear of the picture's age at least this often.
+    /// The longest interval between the messages that give viewers the age of the displayed state.
     private static final Duration TICK = Duration.ofSeconds(1);
 
     private final ManagerSelector managers;
@@ -34,37 +34,48 @@ public final class ClusterWatch implements AutoCloseable {
     private boolean isClosed;
     private Duration nextTick = now();
 
+    /// A message in the mailbox of the watch's thread.
     private sealed interface Message {
+        /// Subscribes a viewer.
+        ///
+        /// @param key the identity of the subscription
         record Joined(Object key, Consumer<ObjectNode> viewer) implements Message {}
 
+        /// Ends the viewer's subscription with the given key.
         record Left(Object key) implements Message {}
 
+        /// Delivers a background thread's result to the [ClusterReader].
         record Reported(ClusterReader.Report report) implements Message {}
 
+        /// Adds an event to the timeline that the cluster itself does not report.
         record ExternalEvent(Event event) implements Message {}
 
+        /// Stops the watch's thread.
         record Closed() implements Message {}
     }
 
-    /// @param managers the managers, of which any may answer; closed with this watch
+    /// Starts the watch's thread, which stays idle until the first subscription.
+    ///
+    /// @param managers the cluster's managers, of which any may respond; closed with this watch
     public ClusterWatch(ManagerSelector managers) {
         this.managers = managers;
         this.reader = new ClusterReader(managers, report -> mailbox.add(new Message.Reported(report)), now());
         Thread _ = Thread.ofVirtual().name("cluster watch").start(this::run);
     }
 
-    /// Sends a viewer `picture` and `history`, then `changes`, `event` and `fresh`, as described in
-    /// docs/reference/play-api.md.
+    /// Subscribes a viewer to the messages `picture` and `history`, followed by `changes`, `event` and `fresh`, as
+    /// described in docs/reference/play-api.md.
     ///
-    /// @param viewer is called on the watch's thread and must not block or change its argument
-    /// @return ends this; a few more messages may follow
+    /// @param viewer the callback, which runs on the watch's thread and must not block or change its argument
+    /// @return the action that unsubscribes; a few more messages may follow
     public Runnable subscribe(Consumer<ObjectNode> viewer) {
         Object key = new Object();
         mailbox.add(new Message.Joined(key, viewer));
         return () -> mailbox.add(new Message.Left(key));
     }
 
-    /// Begins to watch before the first viewer comes, who then need not wait for the cluster's lists.
+    /// Starts reading the cluster before the first viewer arrives, so that the viewer need not wait for the
+    /// cluster's lists.
     public void prepare() {
         subscribe(_ -> {}).run();
     }

@@ -13,11 +13,12 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.Set;
 
-/// One deployment of a stack. It runs in the server, so it goes on when the page is closed.
+/// Deploys a stack for the dashboard. The deployment runs in the server, and so continues when the page is closed.
 public final class Deployment {
     private static final int OUTPUT_BYTES_MAX = 16 << 10;
 
-    /// After this, a manager that has not taken the changes no longer holds up another deployment.
+    /// The time after which a deployment whose changes the manager has not accepted no longer blocks another
+    /// deployment.
     private static final Duration CHANGE_TIMEOUT = Duration.ofMinutes(2);
 
     private final Thread thread;
@@ -27,29 +28,38 @@ public final class Deployment {
     private String failure = "";
     private String endedAt = "";
 
-    /// @param state `changing`, `waiting` for the tasks, `deployed` when all run, or `failed`
-    /// @param output the end of what `stack deploy` prints
+    /// The status of a stack's deployment, for the dashboard.
+    ///
+    /// @param state the phase: `changing`, `waiting` for the tasks, `deployed` when all tasks run, or `failed`
+    /// @param output the end of the output of `stack deploy`
+    /// @param failure the error message; empty unless failed
+    /// @param endedAt the end time in ISO 8601; empty while running
     public record Progress(String state, String output, String failure, String startedAt, String endedAt) {
         public static final Progress NONE = new Progress("none", "", "", "", "");
     }
 
+    /// Prepares the deployment of a validated stack through a manager. Nothing happens until [#start].
     public Deployment(DaemonAddress manager, StackEditing.AcceptedChange accepted) {
         thread = Thread.ofVirtual().name("deployment").unstarted(() -> run(manager, accepted));
     }
 
+    /// Starts the deployment on a background thread. May be called only once.
     public void start() {
         thread.start();
     }
 
-    /// Ends the waiting; the swarm goes on with what it was told.
+    /// Stops waiting for the deployment. The swarm continues with the changes that were already submitted.
     public void stop() {
         thread.interrupt();
     }
 
+    /// Returns the deployment's current phase and latest output.
     public synchronized Progress progress() {
         return new Progress(state, output.text(), failure, startedAt.toString(), endedAt);
     }
 
+    /// Returns whether the deployment is still submitting changes to the manager, and started less than two
+    /// minutes ago.
     public synchronized boolean isChanging() {
         return state.equals("changing") && Instant.now().isBefore(startedAt.plus(CHANGE_TIMEOUT));
     }
@@ -81,7 +91,7 @@ public final class Deployment {
         endedAt = Instant.now().toString();
     }
 
-    /// Keeps the last bytes.
+    /// Keeps only the end of the written output, at most [#OUTPUT_BYTES_MAX] bytes.
     private static final class Tail extends BlockOutput {
         private byte[] bytes = new byte[0];
 

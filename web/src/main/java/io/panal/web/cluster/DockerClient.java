@@ -8,11 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// This host's docker client, for shells in tasks.
+/// Builds commands for this host's `docker` CLI, which opens shells in tasks.
 ///
-/// @param path the directories to search, in the format of the variable `PATH`
+/// @param path the directories to search, in the format of the environment variable `PATH`
 public record DockerClient(String path) {
-    /// A docker command for this engine.
+    /// Returns a `docker` command line with the host and TLS options for an engine, followed by the arguments.
     ///
     /// @throws HttpRefusal 409 if this host has no docker client
     public List<String> commandLine(DaemonAddress engine, List<String> arguments) throws HttpRefusal {

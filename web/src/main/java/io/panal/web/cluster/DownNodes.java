@@ -6,12 +6,14 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import tools.jackson.databind.node.ObjectNode;
 
-/// The nodes that do not answer, by id. Their tasks keep the state that they reported last.
+/// The IDs of the nodes that are down, whose tasks keep the last reported state.
 ///
-/// @param undrained the nodes that are not drained, so that a global service should run on them
+/// @param undrained the down nodes that are not drained, on which a global service should therefore run
 record DownNodes(Set<String> all, Set<String> undrained) {
     static final DownNodes NONE = new DownNodes(Set.of(), Set.of());
 
+    /// Selects the nodes whose state is `down`.
+    ///
     /// @param nodes the nodes from [PictureJson#nodes]
     static DownNodes of(Collection<ObjectNode> nodes) {
         return new DownNodes(
@@ -27,7 +29,7 @@ record DownNodes(Set<String> all, Set<String> undrained) {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /// Whether nobody knows if the task still runs.
+    /// Returns whether a task has not ended but is on a down node, so that the real state is unknown.
     boolean isStranded(ListedTask task) {
         return !task.hasEnded() && all.contains(task.node());
     }

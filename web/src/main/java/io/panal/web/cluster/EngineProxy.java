@@ -13,17 +13,18 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/// Forwards the page's requests to an Engine API: method, path, parameters and both bodies.
+/// Forwards the dashboard's HTTP requests to an Engine API: method, path, parameters and both bodies.
 ///
-/// It does not upgrade connections; terminals have their own interface.
+/// Connection upgrades are not supported; terminals have a separate interface.
 public final class EngineProxy {
-    /// The HTTP methods of the Engine API.
+    /// The HTTP methods that the Engine API uses, and that the proxy forwards.
     public static final List<String> METHODS = List.of("GET", "HEAD", "POST", "PUT", "DELETE");
 
-    /// All that a reader may ask of the engine. The picture shows the rest, field by field: the engine's own
-    /// objects
-    /// contain the environment of services, in their specs, previous specs, tasks and labels.
-    /// Logs with `details` contain the variables that the log option `env` names.
+    /// Matches the only requests that a read-only user may send to the engine: the logs of services and tasks.
+    ///
+    /// The dashboard shows all other data field by field, because the engine's objects expose environment
+    /// variables in specs, previous specs, tasks and labels. The parameter `details` is excluded, because such
+    /// logs contain the variables that the log option `env` names.
     private static final Pattern READER_LOG_REQUEST = Pattern.compile("(/v[0-9.]+)?/(services|tasks)/\\w[\\w.-]*/logs"
             + "(\\?((stdout|stderr|since|until|tail|follow|timestamps)=[\\w.:%+-]*+&?+)*+)?");
 
@@ -35,7 +36,7 @@ public final class EngineProxy {
 
     private EngineProxy() {}
 
-    /// The rest of a target after this number of segments: `/a/b/info?x` after two is `/info?x`.
+    /// Removes the first path segments from a request target: `/a/b/info?x` without two segments is `/info?x`.
     public static String stripSegments(String target, int segments) {
         int at = 0;
         for (int i = 0; i < segments; i++) {
@@ -44,6 +45,9 @@ public final class EngineProxy {
         return target.substring(at);
     }
 
+    /// Forwards a request to an engine, and streams the response back. Ignores an I/O error once the client has
+    /// disconnected.
+    ///
     /// @param target the engine's path and parameters, still escaped, such as `/services/web/logs?stdout=1`
     public static void forward(Exchange exchange, String target, DaemonAddress to) throws IOException {
         try (var engine = new HttpConnection(to)) {
@@ -62,7 +66,9 @@ public final class EngineProxy {
         }
     }
 
-    /// @throws HttpRefusal 403 for requests that a reader may not make
+    /// Checks that a request of a read-only user only fetches the logs of a service or a task.
+    ///
+    /// @throws HttpRefusal 403 for any other request
     public static void requireLogs(String method, String target) throws HttpRefusal {
         if (!method.equals("GET") || !READER_LOG_REQUEST.matcher(target).matches()) {
             throw new HttpRefusal(403, "you may view this cluster's picture and logs, but nothing else");
@@ -93,8 +99,8 @@ public final class EngineProxy {
         }
         byte[] buffer = new byte[BUFFER_BYTES];
         InputStream in = response.body();
-        // The server completes the answer when this method returns. After a failure the client must not consider it
-        // complete.
+        // The stream is not closed here: the server completes the response when this method returns, and after a
+        // failure the response must not look complete.
         OutputStream out = exchange.stream(response.status(), type);
         for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
             out.write(buffer, 0, count);

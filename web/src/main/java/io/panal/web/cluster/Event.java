@@ -4,15 +4,15 @@ import java.time.Instant;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/// An event for the time line.
+/// An entry in the dashboard's timeline.
 ///
-/// @param kind fault, node, leader, service or task
+/// @param kind the category: `fault`, `node`, `leader`, `service` or `task`
 /// @param subject the name of the affected object
 public record Event(Instant at, String kind, String subject, Text text) {
-    /// A sentence in all languages of the page.
+    /// A sentence in each language of the dashboard: English and Spanish.
     public record Text(String en, String es) {}
 
-    /// The JSON for `event` in docs/reference/play-api.md.
+    /// Returns the body of the message `event`, as described in docs/reference/play-api.md.
     ObjectNode json() {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         json.put("at", at.toString()).put("kind", kind).put("subject", subject);

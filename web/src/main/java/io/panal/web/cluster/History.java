@@ -7,12 +7,14 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/// The last minutes of a cluster: a picture, and all changes since then.
+/// Keeps the last ten minutes of a cluster for new viewers: an initial [Picture], all changes since, and the
+/// timeline's events.
 final class History {
-    /// The length of the history.
+    /// The time for which changes and events stay in the history.
     static final Duration RETENTION = Duration.ofMinutes(10);
 
-    /// Each new viewer gets all changes, and newer messages wait behind them.
+    /// Limits the total JSON size of the kept changes, because each new viewer gets all changes before any newer
+    /// message.
     private static final long CHANGE_CHARACTERS_MAX = 1_000_000;
 
     private static final int EVENTS_MAX = 500;
@@ -23,9 +25,12 @@ final class History {
     private Instant baselineAt = Instant.EPOCH;
     private long characters;
 
+    /// The difference between two successive pictures of the cluster.
+    ///
+    /// @param characters the length of the changes as JSON
     private record Delta(Instant at, ObjectNode changes, long characters) {}
 
-    /// Starts again with a picture.
+    /// Discards all recorded changes, and makes a picture the new baseline.
     void reset(Picture picture, Instant at) {
         steps.clear();
         characters = 0;
@@ -33,6 +38,9 @@ final class History {
         baselineAt = at;
     }
 
+    /// Appends a difference between pictures, and folds the oldest changes into the baseline if a limit is
+    /// exceeded.
+    ///
     /// @param changes the changes, from [Picture#changesSince]
     void add(ObjectNode changes, Instant at) {
         var step = new Delta(at, changes, changes.toString().length());
@@ -61,7 +69,7 @@ final class History {
         }
     }
 
-    /// The JSON for `history` in docs/reference/play-api.md.
+    /// Returns the body of the message `history`, as described in docs/reference/play-api.md.
     ObjectNode json() {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         ArrayNode pictures = json.putArray("pictures").add(baseline.toJson(baselineAt));

@@ -6,21 +6,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// A request for a list of the Engine API, or for a part of it.
+/// A query for a list of the Engine API, or for a filtered part of a list.
 sealed interface ListQuery {
+    /// Returns the kind of objects that the query lists.
     PicturePart part();
 
+    /// Queries all nodes, services, tasks or networks, without a filter.
     record All(PicturePart part) implements ListQuery {}
 
-    /// Some services, or their tasks. The tasks of a service are read together, so that an ended one is never seen
-    /// without its replacement.
+    /// Queries some services, or their tasks. The tasks of a service are read together, so that an ended task is
+    /// never seen without the replacement.
     record OfServices(PicturePart part, Set<String> services) implements ListQuery {
         public OfServices {
             services = Set.copyOf(services);
         }
     }
 
-    /// No event reports a new leader or a lost quorum. An answer also proves that the manager is up to date.
+    /// Queries the manager nodes, because no event reports a new leader or a lost quorum. A response also proves
+    /// that the manager is up to date.
     record ManagerNodes() implements ListQuery {
         @Override
         public PicturePart part() {
@@ -28,6 +31,7 @@ sealed interface ListQuery {
         }
     }
 
+    /// Returns the Engine API path for this query, with the filters.
     default RequestPath path() {
         RequestPath list = RequestPath.of(
                 switch (part()) {

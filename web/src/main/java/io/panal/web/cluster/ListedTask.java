@@ -6,9 +6,9 @@ import java.util.Comparator;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/// A task as the Engine API lists it.
+/// A task from the Engine API's task list, with parsed timestamps.
 ///
-/// @param since when it got its state
+/// @param since the time at which the task entered the current state
 record ListedTask(JsonObject json, Instant createdAt, Instant since) {
     static final Comparator<ListedTask> NEWEST_FIRST = Comparator.comparing(ListedTask::createdAt)
             .thenComparing(ListedTask::id)
@@ -53,22 +53,23 @@ record ListedTask(JsonObject json, Instant createdAt, Instant since) {
         return hasState("failed") || hasState("rejected");
     }
 
-    /// Whether nobody stopped it.
+    /// Returns whether the task completed, failed or was rejected, as opposed to being stopped.
     boolean hasEndedByItself() {
         return hasFailed() || hasState("complete");
     }
 
-    /// Whether it holds its slot: the leader has neither replaced it nor given it up.
+    /// Returns whether the task still holds its slot: the leader has neither replaced nor abandoned the task.
     boolean isDesired() {
         return !UNDESIRED_STATES.contains(json.text("DesiredState"));
     }
 
-    /// Whether no node accepts it, or it waits for another service.
+    /// Returns whether the task is pending because no node is suitable, or because the task waits for another
+    /// service.
     boolean isBlocked() {
         return isDesired() && hasState("pending") && !error().isEmpty();
     }
 
-    /// The exit status, if its container has ended by itself.
+    /// Returns the container's exit code, if the task had a container and ended without being stopped.
     OptionalLong exitCode() {
         return hasEndedByItself()
                         && !json.text("Status.ContainerStatus.ContainerID").isEmpty()

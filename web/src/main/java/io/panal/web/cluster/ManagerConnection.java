@@ -24,13 +24,15 @@ import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The connections to one manager: one for its events, and one for each list. Use it in one thread; no method blocks.
+/// Holds the dashboard's HTTP connections to a manager: a connection for the event stream, and a connection for
+/// each list. Not thread-safe; no instance method blocks.
 ///
-/// Its requests name no version of the API, because asking for one would take another answer's time.
+/// Requests name no API version, because negotiating a version would cost another round trip.
 final class ManagerConnection implements AutoCloseable {
     private static final Logger LOG = System.getLogger(ManagerConnection.class.getName());
 
-    /// Docker has no events of type `task` and sends none. Panal sends them if a client asks for this type.
+    /// The request for the events of nodes, services, networks and tasks. Docker has no events of type `task`;
+    /// Panal sends such events if a client asks for that type.
     private static final RequestPath EVENTS = RequestPath.of(Operation.SYSTEM_EVENTS)
             .filters(Map.of("type", List.of("node", "service", "network", "task")));
 
@@ -41,32 +43,42 @@ final class ManagerConnection implements AutoCloseable {
             .collect(Collectors.toUnmodifiableMap(part -> part, _ -> new LinkedBlockingQueue<>()));
     private Optional<Future<?>> eventStream = Optional.empty();
 
+    /// An event, a response or a failure on the connections to a manager.
     sealed interface Notification {
-        /// No event is missed from now on.
+        /// Reports that the event stream is open, so that no event is missed from now on.
+        ///
+        /// @param isPanal whether the manager runs Panal and not Docker
         record Listening(boolean isPanal) implements Notification {}
 
-        /// @param service the id of the service or of the task's service; otherwise empty
+        /// Reports an engine event that makes a list stale.
+        ///
+        /// @param service the ID of the service or of the task's service; otherwise empty
         record Changed(PicturePart part, String service) implements Notification {}
 
+        /// Delivers the objects that the manager has returned for a list query.
         record ListReceived(ListQuery question, List<JsonObject> response) implements Notification {}
 
-        /// One of the services has been removed.
+        /// Reports that a query failed with status 404, because a service in the filter has been removed.
         record ServiceNotFound(ListQuery.OfServices question) implements Notification {}
 
+        /// Reports that a connection to the manager has failed or ended.
+        ///
         /// @param failure the failure, with a message for the user
         record Lost(IOException failure) implements Notification {}
     }
 
-    /// @param listener is called on other threads, also shortly after [#close]
+    /// Starts a thread for each list, which waits for queries.
+    ///
+    /// @param listener the callback, which runs on other threads, even shortly after [#close]
     ManagerConnection(DaemonAddress manager, BiConsumer<ManagerConnection, Notification> listener) {
         this.manager = manager;
         this.listener = listener;
         queryQueues.values().forEach(waiting -> threads.execute(() -> processQueries(waiting)));
     }
 
-    /// Checks that a manager answers for its cluster.
+    /// Checks that a manager responds for the cluster, by listing the manager nodes, and returns the same address.
     ///
-    /// @throws IOException if it does not, with a message for the user
+    /// @throws IOException if the request fails, with a message for the user
     static DaemonAddress probe(DaemonAddress manager) throws IOException {
         try (var connection = new HttpConnection(manager)) {
             get(connection, new ListQuery.ManagerNodes().path()).body().readAllBytes();
@@ -86,7 +98,7 @@ final class ManagerConnection implements AutoCloseable {
         Optional.ofNullable(queryQueues.get(question.part())).orElseThrow().add(question);
     }
 
-    /// Opens the stream of events. A former one ends when this one is open.
+    /// Opens the event stream in the background. A previous stream is closed once the new stream is open.
     void openEventStream() {
         Optional<Future<?>> previous = eventStream;
         eventStream = Optional.of(threads.submit(() -> readEvents(previous)));

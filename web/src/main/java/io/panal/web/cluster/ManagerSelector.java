@@ -14,35 +14,40 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// A cluster's managers, of which any may answer.
+/// Selects a responding manager from the addresses of a cluster's managers.
 public final class ManagerSelector implements AutoCloseable {
-    /// A manager that is slower than this counts as gone.
+    /// The time after which a manager that has not responded to a probe counts as unreachable.
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final AddressSource addressSource;
     private final ExecutorService probeExecutor = Executors.newVirtualThreadPerTaskExecutor();
     private volatile Optional<DaemonAddress> preferred = Optional.empty();
 
-    /// The current addresses of a cluster's managers. There may be other nodes among them, which refuse.
+    /// Supplies the addresses of a cluster's managers. The list may include other nodes, which reject the
+    /// requests.
     @FunctionalInterface
     public interface AddressSource {
+        /// Returns the addresses of the daemons that may be managers at present.
         List<DaemonAddress> currentAddresses() throws IOException;
     }
 
-    /// @param addressSource current addresses; called by several threads
+    /// Creates a selector without a preferred manager.
+    ///
+    /// @param addressSource the source of the current addresses, which must be thread-safe
     public ManagerSelector(AddressSource addressSource) {
         this.addressSource = addressSource;
     }
 
-    /// @param manager a manager that is known to answer at present
+    /// Sets the manager that [#select] returns without probing.
+    ///
+    /// @param manager a manager that is known to respond at present; empty to clear the preference
     void prefer(Optional<DaemonAddress> manager) {
         preferred = manager;
     }
 
-    /// A manager that answers, or the only one.
+    /// Returns the preferred manager, the only manager, or else the first manager that responds to a probe.
     ///
-    /// @throws IOException if none answers, with an error of one of them; its message is empty if there are no
-    /// managers
+    /// @throws IOException with a manager's error if none responds; the message is empty if there are no managers
     public DaemonAddress select() throws IOException {
         Optional<DaemonAddress> good = preferred;
         if (good.isPresent()) {
@@ -52,7 +57,7 @@ public final class ManagerSelector implements AutoCloseable {
         return known.size() == 1 ? known.getFirst() : probeAll();
     }
 
-    /// Asks all, and returns the first that answers.
+    /// Probes all managers in parallel, and returns the first manager that responds.
     DaemonAddress probeAll() throws IOException {
         List<DaemonAddress> known = addressSource.currentAddresses();
         if (known.isEmpty()) {
@@ -81,6 +86,7 @@ public final class ManagerSelector implements AutoCloseable {
         throw new IllegalStateException(refused.getCause());
     }
 
+    /// Restores the thread's interrupt flag, and returns the exception to throw.
     private static InterruptedIOException restoreInterrupt() {
         Thread.currentThread().interrupt();
         return new InterruptedIOException("interrupted while asking a manager");

@@ -10,24 +10,25 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/// A cluster's state at one time. Its objects must not be changed.
+/// A cluster's state at a single time, as the JSON objects that the dashboard displays. The objects must not be
+/// modified.
 ///
-/// @param parts the objects of each part by their ids
-/// @param readError why the cluster cannot be read; the parts are then from the last successful read
+/// @param parts the objects of each part by ID
+/// @param readError the reason why the cluster cannot be read; the parts are then from the last successful read
 record Picture(Map<PicturePart, Map<String, ObjectNode>> parts, Optional<String> readError) {
-    /// Nothing was read yet.
+    /// The empty picture that is used before the first read of the cluster.
     static final Picture NONE = new Picture(Map.of(), Optional.empty());
 
     Map<String, ObjectNode> part(PicturePart part) {
         return parts.getOrDefault(part, Map.of());
     }
 
-    /// The same objects after a failed read.
+    /// Returns a copy with the same objects, marked as unreachable after a failed read.
     Picture withReadError(String reason) {
         return new Picture(parts, Optional.of(reason));
     }
 
-    /// The JSON for `picture` in docs/reference/play-api.md.
+    /// Returns the body of the message `picture` with all objects, as described in docs/reference/play-api.md.
     ObjectNode toJson(Instant at) {
         ObjectNode whole = newTimestampedObject(at);
         putReachability(whole);
@@ -37,7 +38,8 @@ record Picture(Map<PicturePart, Map<String, ObjectNode>> parts, Optional<String>
         return whole;
     }
 
-    /// The JSON for `changes` in docs/reference/play-api.md; empty if nothing differs.
+    /// Returns the differences from an earlier picture as the body of the message `changes` in
+    /// docs/reference/play-api.md, or empty if nothing differs.
     Optional<ObjectNode> changesSince(Picture before, Instant at) {
         ObjectNode changes = newTimestampedObject(at);
         ObjectNode gone = JsonNodeFactory.instance.objectNode();
@@ -67,7 +69,7 @@ record Picture(Map<PicturePart, Map<String, ObjectNode>> parts, Optional<String>
         return changes.size() > 1 ? Optional.of(changes) : Optional.empty();
     }
 
-    /// This picture after the changes from [#changesSince].
+    /// Returns a copy with the differences from [#changesSince] applied.
     Picture withChanges(ObjectNode changes) {
         Map<PicturePart, Map<String, ObjectNode>> next = new EnumMap<>(PicturePart.class);
         for (PicturePart part : PicturePart.values()) {

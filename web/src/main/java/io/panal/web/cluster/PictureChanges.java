@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Describes in sentences what changed between two pictures of a cluster.
+/// Derives the timeline's events, as sentences for users, from the differences between two pictures of a cluster.
 final class PictureChanges {
     private final ClusterObservation before;
     private final ClusterObservation after;
@@ -23,7 +23,9 @@ final class PictureChanges {
         this.at = at;
     }
 
-    /// @param before the previous picture; the first picture gives no events
+    /// Returns the timeline events for all changes of reachability, nodes, the leader, services and failed tasks.
+    ///
+    /// @param before the previous state; the very first picture gives no events
     static List<Event> of(ClusterObservation before, ClusterObservation after, Instant at) {
         var comparison = new PictureChanges(before, after, at);
         comparison.compareReachability();
@@ -141,7 +143,8 @@ final class PictureChanges {
         }
     }
 
-    /// If several tasks of a service fail on one node for the same reason, this is one event.
+    /// Adds events for newly failed tasks. Tasks of a service that fail on the same node for the same reason share
+    /// an event.
     private void reportNewFailures() {
         Map<List<String>, List<ObjectNode>> alike = new LinkedHashMap<>();
         after.failures().forEach((id, task) -> {
@@ -172,14 +175,15 @@ final class PictureChanges {
                 es + (isPlaced ? " en " + node : "") + reason);
     }
 
-    /// The object's current or last name.
+    /// Returns an object's current name, the previous name if the object was removed, or else the ID.
     private String name(PicturePart part, String id) {
         ObjectNode known = after.picture().part(part).get(id);
         ObjectNode previous = before.picture().part(part).get(id);
         return known != null ? text(known, "name") : previous != null ? text(previous, "name") : id;
     }
 
-    /// Pairs of old and new objects; reports removed ones.
+    /// Passes the old and the new version of each remaining object to a callback, and adds an event for each
+    /// removed object.
     private void compareExisting(PicturePart part, BiConsumer<ObjectNode, ObjectNode> comparison) {
         before.picture().part(part).forEach((id, old) -> {
             ObjectNode now = after.picture().part(part).get(id);

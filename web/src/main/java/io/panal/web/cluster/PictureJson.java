@@ -14,7 +14,7 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Converts the Engine API's lists into a picture's objects.
+/// Converts objects of the Engine API to the JSON objects of the dashboard's [Picture].
 final class PictureJson {
     private static final String STACK_LABEL = "com.docker.stack.namespace";
 
@@ -40,7 +40,9 @@ final class PictureJson {
         return json;
     }
 
-    /// @param networks the networks from [#networks], because a service may refer to one by its name
+    /// Converts a service of the Engine API and the service's health to the dashboard's JSON.
+    ///
+    /// @param networks the networks from [#networks], because a service may refer to a network by name
     static ObjectNode service(JsonObject service, ServiceHealth health, Map<String, ObjectNode> networks) {
         ObjectNode json = object(service.text("ID"), service.text("Spec.Name"));
         json.put("stack", service.strings("Spec.Labels").getOrDefault(STACK_LABEL, ""));
@@ -106,7 +108,8 @@ final class PictureJson {
         return json;
     }
 
-    /// `ReplicatedJob` becomes `replicated-job`, similar to `docker service ls`.
+    /// Converts the API's name of a service mode for display: `ReplicatedJob` becomes `replicated-job`, similar to
+    /// `docker service ls`.
     private static String mode(String name) {
         return switch (name) {
             case "Global" -> "global";
@@ -126,7 +129,8 @@ final class PictureJson {
                         .orElse(target);
     }
 
-    /// A service's current and future tasks. A slot without one shows the last task that ended on its own.
+    /// Returns the dashboard's JSON for a service's running and pending tasks, by ID. A slot without such a task
+    /// shows the newest task, if that task ended without being stopped.
     static Map<String, ObjectNode> tasks(JsonObject service, Collection<ListedTask> tasks, DownNodes down) {
         List<ListedTask> visibleTasks = new ArrayList<>();
         for (TaskSlot slot : TaskSlot.of(service, tasks)) {
@@ -161,8 +165,10 @@ final class PictureJson {
         return json;
     }
 
-    /// In a swarm a task is running once its health check has succeeded, and ends if the check fails. The API does
-    /// not report checks that are defined only in the image.
+    /// Derives a task's health from the state: `starting`, `healthy`, or empty if unknown.
+    ///
+    /// In a swarm, a task is running once the health check has succeeded, and ends if the check fails. The API
+    /// does not report checks that are defined only in the image.
     private static String health(JsonObject task) {
         List<String> test = task.texts("Spec.ContainerSpec.Healthcheck.Test");
         if (test.isEmpty() || test.getFirst().equals("NONE")) {
@@ -175,7 +181,8 @@ final class PictureJson {
         };
     }
 
-    /// Without the digest that the client adds, because people know an image by its tag.
+    /// Returns an image reference without the digest that the client adds, because users recognize an image by the
+    /// tag.
     private static String withoutDigest(String reference) {
         int digest = reference.indexOf('@');
         return digest > 0 ? reference.substring(0, digest) : reference;

@@ -2,14 +2,14 @@ package io.panal.web.cluster;
 
 import java.util.Locale;
 
-/// The parts of a picture, in their order in messages.
+/// The kinds of objects that the dashboard displays, in their order in messages.
 enum PicturePart {
     NODES,
     SERVICES,
     TASKS,
     NETWORKS;
 
-    /// Its field in `picture` and `changes`.
+    /// Returns the name of this part's JSON field in the messages `picture` and `changes`.
     String key() {
         return name().toLowerCase(Locale.ROOT);
     }

@@ -12,13 +12,20 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// The swarm's pinned volumes, as the page shows them.
+/// The swarm's pinned volumes, as JSON for the dashboard.
 ///
-/// A reader gets neither the repository, nor commands, nor what programs have said: all may contain credentials.
+/// A read-only user gets neither the repository, nor commands, nor the output of programs, all of which may
+/// contain credentials.
 ///
-/// @param pins false for Docker, which pins no volumes
+/// @param pins whether the engine supports pinned volumes; false for Docker
 public record PinnedVolumes(boolean pins, List<VolumeSummary> volumes) {
-    /// @param notice what its node waits for; a reader only learns that it is not ready
+    /// A pinned volume, as the dashboard displays it.
+    ///
+    /// @param node the ID of the node that owns the volume
+    /// @param notice the condition for which the node waits; empty for a read-only user, who only sees the state
+    ///     `not ready`
+    /// @param size the size in bytes
+    /// @param standby the volume's replica; null if there is none
     public record VolumeSummary(
             String name,
             String stack,
@@ -33,12 +40,14 @@ public record PinnedVolumes(boolean pins, List<VolumeSummary> volumes) {
             Backups backups,
             @Nullable Standby standby) {}
 
-    /// @param hostname empty if no node suits
-    /// @param copiedAt empty until it has a whole copy
-    /// @param lossSeconds the period whose writes it may lack; -1 while a task may write
-    /// @param isFit whether it could take over if the volume's node were lost
-    /// @param takeoverEpoch the volume's epoch if a user may let it take over now; otherwise 0
-    /// @param trouble why it could not take over, or why its last round has failed
+    /// The state of a volume's standby replica, for the dashboard.
+    ///
+    /// @param hostname the name of the standby's node; empty if no node is suitable
+    /// @param copiedAt the time of the copy; empty until there is a complete copy
+    /// @param lossSeconds the period whose writes the standby may lack; -1 while a task may write
+    /// @param isFit whether a failover would be possible if the volume's node were lost
+    /// @param takeoverEpoch the volume's epoch if a user may start a failover now; otherwise 0
+    /// @param trouble the reason why a failover is impossible, or why the last replication round has failed
     public record Standby(
             String node,
             String hostname,
@@ -50,15 +59,27 @@ public record PinnedVolumes(boolean pins, List<VolumeSummary> volumes) {
             long takeoverEpoch,
             String trouble) {}
 
-    /// @param current a move or a restore
+    /// The transfers of a volume between nodes, for the dashboard.
+    ///
+    /// @param atDrain whether the volume moves when the node is drained
+    /// @param current the running move or restore, or null
+    /// @param last the outcome of the previous transfer, or null
     public record Moves(
             boolean atDrain,
             @Nullable Transfer current,
             @Nullable Outcome last) {}
 
+    /// The progress of a volume's running move or restore.
+    ///
+    /// @param done the bytes that have been copied
+    /// @param total the bytes to copy in all
     public record Transfer(String kind, String hostname, String phase, long done, long total) {}
 
-    /// @param dueAt the first scheduled time that no good backup has followed
+    /// The backup settings of a volume and the latest results, for the dashboard. An outcome is null if there has
+    /// been no such run.
+    ///
+    /// @param keep the retention rules
+    /// @param dueAt the first scheduled time that no successful backup has followed
     public record Backups(
             String repository,
             String schedule,
@@ -71,10 +92,15 @@ public record PinnedVolumes(boolean pins, List<VolumeSummary> volumes) {
             @Nullable Outcome lastCheck,
             @Nullable Outcome lastGoodCheck) {}
 
-    /// @param result `good`, `failed` or `cancelled`
+    /// The result of a finished transfer, backup or backup check.
+    ///
+    /// @param result the word `good`, `failed` or `cancelled`
     /// @param text the error or a warning
     public record Outcome(String at, String result, String text) {}
 
+    /// Fetches the swarm's pinned volumes from a manager.
+    ///
+    /// @param isReader whether to omit the fields that a read-only user may not see
     public static PinnedVolumes read(DaemonAddress manager, boolean isReader) throws IOException {
         try (var engine = new EngineClient(() -> new HttpConnection(manager), "")) {
             Optional<List<JsonObject>> all = SwarmVolumes.list(engine);

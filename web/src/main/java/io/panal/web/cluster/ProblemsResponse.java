@@ -9,16 +9,21 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/// The swarm's problems as the page shows them.
+/// The swarm's health problems, as sent to the dashboard page.
 ///
-/// @param lists false for Docker, for which the page has rules of its own
+/// @param lists whether the daemon provides a problem list; false for Docker, for which the page applies its own
+///     rules
 public record ProblemsResponse(boolean lists, List<Entry> problems) {
-    /// Their causes quote restic or a receiver, and so may contain credentials.
+    /// The problem kinds whose details are hidden from read-only users. The causes quote restic or an alert
+    /// receiver, and may contain credentials.
     private static final List<String> SENSITIVE_KINDS = List.of("volumes", "backup", "alerts");
 
-    /// @param type the type of the object
-    /// @param cause empty, as is the cure, if the visitor may not read it
-    /// @param follows the id of the problem that explains this one; empty if there is none
+    /// One health problem of the swarm, as sent to the dashboard page.
+    ///
+    /// @param type the type of the affected object
+    /// @param object the id of the affected object
+    /// @param cause the problem's cause; empty, like the remedy in `cure`, if hidden from this user
+    /// @param follows the id of the problem that causes this problem; empty if there is none
     public record Entry(
             String id,
             String severity,
@@ -30,6 +35,9 @@ public record ProblemsResponse(boolean lists, List<Entry> problems) {
             String cure,
             String follows) {}
 
+    /// Fetches the swarm's problems from a manager.
+    ///
+    /// @param isReader whether the user is read-only, which hides details that may contain credentials
     public static ProblemsResponse read(DaemonAddress manager, boolean isReader) throws IOException {
         try (var engine = new EngineClient(() -> new HttpConnection(manager), "")) {
             Optional<ProblemList> list = ProblemList.read(engine, false);

@@ -6,9 +6,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/// What must be read again of one list. One question is under way at a time, so answers come in order.
+/// Tracks which objects of an Engine API list, such as the tasks, must be fetched again. Only one request is in
+/// flight at a time, so responses arrive in order.
 final class RefreshBacklog {
-    /// More ids make too long a request.
+    /// Limits the service IDs in a request's filter. With more IDs the request would be too long, so the whole
+    /// list is fetched.
     private static final int FILTER_IDS_MAX = 50;
 
     private final PicturePart part;
@@ -20,6 +22,10 @@ final class RefreshBacklog {
     private Optional<Duration> readAt = Optional.empty();
     private Duration lastLatency = Duration.ZERO;
 
+    /// The timing of the request that awaits a response, on the monotonic clock.
+    ///
+    /// @param at the time at which the request was sent
+    /// @param dueSince the time at which the oldest covered change became known
     private record InFlightRequest(Duration at, Duration dueSince) {}
 
     RefreshBacklog(PicturePart part) {
@@ -37,6 +43,7 @@ final class RefreshBacklog {
         markStale(service, now);
     }
 
+    /// Marks a service for the next request, without making that request urgent.
     void markStale(String service, Duration now) {
         services.add(service);
         dueSince = Optional.of(dueSince.orElse(now));
@@ -55,7 +62,8 @@ final class RefreshBacklog {
         return isDue() && isUrgent;
     }
 
-    /// What is due; of nodes at least the managers. Whatever is added from now on needs another question.
+    /// Returns the query for all stale objects, and empties the backlog. A query for nodes covers at least the
+    /// managers. Changes from now on need another request.
     ListQuery startRequest(Duration now) {
         ListQuery question;
         if (needsFullList || services.size() > FILTER_IDS_MAX) {
@@ -79,22 +87,24 @@ final class RefreshBacklog {
         inFlight = Optional.empty();
     }
 
-    /// When the question that is under way was asked.
+    /// Returns the monotonic time at which the request in flight was sent, or empty if there is none.
     Optional<Duration> inFlightSince() {
         return inFlight.map(InFlightRequest::at);
     }
 
-    /// When the last question that has its answer was asked.
+    /// Returns the monotonic time at which the last completed request was sent, or empty before the first
+    /// response.
     Optional<Duration> readAt() {
         return readAt;
     }
 
-    /// How long the last answer took.
+    /// Returns the time that the last completed request took.
     Duration lastLatency() {
         return lastLatency;
     }
 
-    /// When the oldest change became known that no answer contains yet.
+    /// Returns the monotonic time at which the oldest change became known that no response contains yet, or empty
+    /// if the list is current.
     Optional<Duration> behindSince() {
         return inFlight.map(InFlightRequest::dueSince).or(() -> dueSince);
     }

@@ -10,21 +10,21 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// Decides what to ask one manager and when, and knows how old the answers are. All times count from the same
-/// arbitrary start.
+/// Schedules the dashboard's list requests to one manager, and tracks how stale the responses are. All times are
+/// monotonic, from the same arbitrary origin.
 ///
-/// It asks for the managers every two seconds, and for everything else after an event. Docker has no events for
-/// tasks, so
-/// there it asks for all tasks up to five times a second.
+/// The managers are polled every two seconds; every other list is refreshed after an event. Docker has no events
+/// for tasks, so Docker's tasks are polled up to five times a second.
 final class RefreshSchedule {
     private static final Duration TASK_POLL_INTERVAL_MIN = Duration.ofMillis(200);
+    /// The shortest time between two requests for a list that events have marked as stale.
     private static final Duration EVENT_REFRESH_INTERVAL_MIN = Duration.ofMillis(100);
     private static final Duration REFRESH_INTERVAL_MAX = Duration.ofSeconds(2);
 
     private final Map<PicturePart, RefreshBacklog> backlogs = new EnumMap<>(PicturePart.class);
     private boolean hasTaskEvents;
 
-    /// The events flow from now on. Anything may have changed before.
+    /// Marks all lists as stale when the event stream opens, because earlier changes were missed.
     void onEventStreamOpened(boolean isPanal, Duration now) {
         hasTaskEvents |= isPanal;
         for (PicturePart part : PicturePart.values()) {
@@ -36,19 +36,24 @@ final class RefreshSchedule {
         return backlogs.computeIfAbsent(part, RefreshBacklog::new);
     }
 
-    /// @param service the service that has changed, or whose task has
+    /// Marks a list as stale after an event from the daemon.
+    ///
+    /// @param service the id of the service that changed or whose task changed; empty for the whole list
     void onEvent(PicturePart part, String service, Duration now) {
         // A proxy may hide the engine's name.
         hasTaskEvents |= part == PicturePart.TASKS;
         markStale(part, service, now);
     }
 
-    /// A task of a service in a crash loop has changed. These never rest, so they are read every two seconds.
+    /// Schedules a low-priority refresh of the tasks of a crash-looping service. Such tasks change constantly, and
+    /// are read only every two seconds.
     void onCrashLoopEvent(String service, Duration now) {
         backlog(PicturePart.TASKS).markStale(service, now);
     }
 
-    /// @param service empty for the whole list
+    /// Marks one service's entries in a list as needing a refresh.
+    ///
+    /// @param service the service's id; empty for the whole list
     void markStale(PicturePart part, String service, Duration now) {
         if (service.isEmpty()) {
             backlog(part).markAllStale(now);
@@ -57,22 +62,23 @@ final class RefreshSchedule {
         }
     }
 
-    /// Whether each list has been read.
+    /// Returns whether every list has been read at least once.
     boolean isComplete() {
         return List.of(PicturePart.values()).stream()
                 .allMatch(part -> backlog(part).readAt().isPresent());
     }
 
-    /// Whether each list has answered a question from after this time.
+    /// Returns whether every list has been read by a request that was sent at or after `time`.
     boolean hasReadSince(Duration time) {
         return isComplete()
                 && backlogs.values().stream()
                         .allMatch(backlog -> backlog.readAt().orElseThrow().compareTo(time) >= 0);
     }
 
-    /// The questions whose time has come; they count as asked.
+    /// Returns the list requests that are due, and marks each request as in flight.
     ///
-    /// @param isKnown whether a service with this id is known; the engine refuses to list the tasks of a removed
+    /// @param isWatched whether a viewer is present; otherwise the longest interval applies
+    /// @param isKnown whether a service with this id is known; the daemon refuses to list the tasks of a removed
     ///     service
     List<ListQuery> takeDueRequests(Duration now, boolean isWatched, Predicate<String> isKnown) {
         if (isComplete()) {
@@ -94,7 +100,8 @@ final class RefreshSchedule {
         backlog(request.part()).onResponse(now);
     }
 
-    /// When to ask next, unless an event or an answer comes first.
+    /// Returns the time at which the next request is due, unless an event or response arrives first; empty if none
+    /// is scheduled.
     Optional<Duration> nextRequestTime(Duration now, boolean isWatched) {
         return backlogs.keySet().stream()
                 .flatMap(part -> nextRequestTime(part, now, isWatched).stream())
@@ -115,7 +122,8 @@ final class RefreshSchedule {
         return refreshInterval(part).map(pause -> backlog.readAt().orElseThrow().plus(isWatched ? pause : REFRESH_INTERVAL_MAX));
     }
 
-    /// From one question to the next: longer if answers keep the engine busy, but not if they only travel for long.
+    /// Returns the interval between two requests for a list; empty if no refresh is needed. The interval grows
+    /// with the daemon's processing time, but not with network latency.
     private Optional<Duration> refreshInterval(PicturePart part) {
         Duration work = backlog(part).lastLatency().minus(backlog(PicturePart.NODES).lastLatency());
         if (isPolled(part)) {
@@ -135,7 +143,7 @@ final class RefreshSchedule {
         return part == PicturePart.TASKS && !hasTaskEvents;
     }
 
-    /// The answers contain all that happened before this time. Call it only if the plan is complete.
+    /// Returns the time up to which the responses reflect all changes in the swarm. Requires [#isComplete].
     Duration upToDateAsOf() {
         return backlogs.keySet().stream()
                 .flatMap(part -> (part == PicturePart.NODES || isPolled(part)
@@ -146,14 +154,14 @@ final class RefreshSchedule {
                 .orElseThrow();
     }
 
-    /// How long the answers take that are asked for again and again.
+    /// Returns the response time of the slowest periodically polled list.
     Duration pollLatency() {
         PicturePart other = hasTaskEvents ? PicturePart.NODES : PicturePart.TASKS;
         return Collections.max(
                 List.of(backlog(PicturePart.NODES).lastLatency(), backlog(other).lastLatency()));
     }
 
-    /// Since when the question for the nodes has had no answer.
+    /// Returns the send time of the pending request for the nodes; empty if no such request is in flight.
     Optional<Duration> waitingSince() {
         return backlog(PicturePart.NODES).inFlightSince();
     }

@@ -8,14 +8,18 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 
-/// The routes as the page shows them. Readers may see all of it: certificates are public.
+/// The status of the HTTPS routes, as sent to the dashboard page. Read-only users may see all fields, because
+/// certificates are public.
 ///
 /// @param nodes the nodes that do not serve the routes
 public record RoutesResponse(List<RouteEntry> routes, List<FailingNode> nodes) {
-    /// @param name empty for a service whose labels are not understood
-    /// @param end the expiry of the certificate, RFC 3339; empty if there is none
-    /// @param trouble what is wrong with the route or its certificate; empty if nothing is
-    /// @param requests those of the last five minutes, as is `failed`
+    /// The status, certificate and recent traffic of one HTTPS route.
+    ///
+    /// @param name the route's name; empty for a service with invalid route labels
+    /// @param end the certificate's expiry in RFC 3339; empty without a certificate
+    /// @param trouble the error of the route or certificate; empty if there is none
+    /// @param requests the number of requests in the last five minutes
+    /// @param failed the number of errors and timeouts in the same period
     public record RouteEntry(
             String name,
             String service,
@@ -28,8 +32,13 @@ public record RoutesResponse(List<RouteEntry> routes, List<FailingNode> nodes) {
             long requests,
             long failed) {}
 
+    /// A node whose proxy does not serve the routes.
+    ///
+    /// @param name the node's hostname
+    /// @param trouble the error message
     public record FailingNode(String name, String trouble) {}
 
+    /// Fetches the status of all routes and of the nodes' proxies through a manager.
     public static RoutesResponse read(DaemonAddress manager, Instant now) throws IOException {
         try (var engine = new EngineClient(() -> new HttpConnection(manager), "")) {
             SwarmRoutes.StatusReport survey = SwarmRoutes.fetchStatus(engine);

@@ -2,7 +2,7 @@ package io.panal.web.cluster;
 
 import java.util.Locale;
 
-/// How a service is, in one word; docs/reference/play-api.md explains each.
+/// The one-word status of a service in the dashboard. `docs/reference/play-api.md` explains each value.
 enum ServiceCondition {
     HEALTHY,
     STARTING,

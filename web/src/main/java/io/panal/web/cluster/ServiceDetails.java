@@ -14,14 +14,22 @@ import java.util.List;
 import java.util.Map;
 import tools.jackson.databind.node.ObjectNode;
 
-/// What a service's page needs beyond the picture. Nothing in it comes from the environment, so readers may have it.
+/// Fetches the data for a service's detail page that the cluster overview lacks: task history and scheduling
+/// reasons.
+///
+/// The data contains no environment variables, and is therefore safe for read-only users.
 public final class ServiceDetails {
     private ServiceDetails() {}
 
-    /// @param reason why the node refuses another task; empty if it accepts one
+    /// The scheduler's verdict on placing another task of a service on one node.
+    ///
+    /// @param node the node's id
+    /// @param name the node's hostname
+    /// @param reason the reason why the node rejects the task; empty if the node accepts the task
     public record NodeReason(String node, String name, String reason) {}
 
-    /// All tasks that the swarm keeps, newest first; none if the service was removed.
+    /// Fetches all of a service's tasks that the swarm retains, newest first; an empty list if the service was
+    /// removed.
     public static List<ObjectNode> tasks(DaemonAddress manager, String service) throws IOException {
         try (var engine = new EngineClient(() -> new HttpConnection(manager), "")) {
             List<JsonObject> tasks =
@@ -36,7 +44,8 @@ public final class ServiceDetails {
         }
     }
 
-    /// What each node says to another task; Docker does not tell.
+    /// Fetches for each node whether the node would accept another task of the service, and why not. Returns an
+    /// empty list for Docker, which lacks this endpoint.
     public static List<NodeReason> reasons(DaemonAddress manager, String service) throws IOException {
         try (var engine = new EngineClient(() -> new HttpConnection(manager), "")) {
             return listOrEmptyIfNotFound(engine, RequestPath.of(Operation.SERVICE_NODES, service)).stream()

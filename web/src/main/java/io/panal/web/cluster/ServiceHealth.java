@@ -12,13 +12,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// Describes what a service's tasks do. Whether that is a problem, the leader decides, unless it is Docker's.
+/// Derives a service's status, task counts and recent failures from the tasks, for the dashboard. Whether the
+/// status is a problem is decided by the leader, except in a Docker swarm.
 ///
-/// Only the result for a service with [#failures] changes with time alone.
+/// Only the result for a service with [#failures] can change through time alone.
 final class ServiceHealth {
-    /// A failure that has been made good is told for this long.
+    /// The time for which a task failure is still shown although the service has recovered.
     private static final Duration FAILURE_RETENTION = Duration.ofMinutes(10);
-    /// A task that is created so soon after its service is the first of its slot.
+    /// The time after a service's creation within which a new task is assumed to be the slot's first task.
     private static final Duration FIRST_TASK_WINDOW = Duration.ofSeconds(2);
 
     private final JsonObject service;
@@ -26,8 +27,11 @@ final class ServiceHealth {
     private final Instant now;
     private final List<TaskSlot> slots;
 
-    /// @param isAtLeast whether the swarm may have forgotten earlier ones
-    /// @param last empty if the swarm keeps no ended tasks
+    /// A summary of failed tasks.
+    ///
+    /// @param isAtLeast whether `count` is only a lower bound, because the swarm may have deleted older tasks
+    /// @param at the time of the latest failure
+    /// @param last the latest failed task; empty if the swarm retains no terminated tasks
     record Failures(long count, boolean isAtLeast, Instant at, Optional<ListedTask> last) {
         Failures merge(Failures other) {
             Failures later = at.isAfter(other.at) ? this : other;
@@ -35,7 +39,9 @@ final class ServiceHealth {
         }
     }
 
-    /// @param tasks all tasks of the service, including ended ones
+    /// Groups a service's tasks into slots, ignoring earlier job iterations and tasks marked for removal.
+    ///
+    /// @param tasks all tasks of the service, including terminated tasks
     ServiceHealth(JsonObject service, Collection<ListedTask> tasks, DownNodes down, Instant now) {
         this.service = service;
         this.down = down;
@@ -53,8 +59,10 @@ final class ServiceHealth {
         return service.has("Spec.Mode.ReplicatedJob") || service.has("Spec.Mode.GlobalJob");
     }
 
-    /// Replicas, or a job's completions. Unlike in `service ls`, a global service still wants its task on a node
-    /// that is down, and one that was given up: otherwise the loss would read as `2/2`.
+    /// Returns the desired number of replicas, or of a job's completions.
+    ///
+    /// Unlike `service ls`, a global service still counts a task on a down node, and a task that is no longer
+    /// restarted. The loss would otherwise be displayed as `2/2`.
     long desiredCount() {
         JsonObject mode = service.tree("Spec.Mode");
         if (mode.has("Replicated")) {
@@ -70,7 +78,7 @@ final class ServiceHealth {
                 || (!isJob() && down.undrained().contains(slot.head().node())));
     }
 
-    /// The slots with a task that runs on a node that answers.
+    /// Returns the number of slots with a running task on a reachable node.
     long runningCount() {
         return count(this::hasRunningTask);
     }
@@ -125,7 +133,8 @@ final class ServiceHealth {
         return any(slot -> !hasRunningTask(slot) && hasLostTask(slot)) ? ServiceCondition.DEGRADED : ServiceCondition.STARTING;
     }
 
-    /// Whether the newest task, or the one that it replaces, has ended by itself or lost its node.
+    /// Returns whether the slot's newest task or the preceding task has exited without being stopped, or is on a
+    /// down node.
     private boolean hasLostTask(TaskSlot slot) {
         return slot.tasks().stream()
                 .limit(2)
@@ -152,7 +161,8 @@ final class ServiceHealth {
         return completedCount() >= desiredCount() ? ServiceCondition.COMPLETED : ServiceCondition.RUNNING;
     }
 
-    /// The failures of the last minutes, and older ones from which the service has not recovered.
+    /// Summarizes the task failures of the last ten minutes, and older failures from which the service has not
+    /// recovered; empty if there are none.
     Optional<Failures> failures() {
         boolean isLacking = (isJob() ? completedCount() : runningCount()) < desiredCount();
         return slots.stream()

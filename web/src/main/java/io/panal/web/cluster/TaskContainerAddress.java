@@ -9,12 +9,15 @@ import io.panal.core.access.Operation;
 import io.panal.http.HttpRefusal;
 import java.io.IOException;
 
-/// The location of a task's container, which may be on another engine than the manager's.
+/// The daemon through which a task's container can be reached, which may differ from the manager's daemon.
 ///
-/// @param container its id
+/// @param container the container's id
 public record TaskContainerAddress(DaemonAddress engine, String container) {
-    /// @param task its id
-    /// @throws HttpRefusal 409 if the task is not running, or this server cannot reach its node's engine
+    /// Locates the container of a running task.
+    ///
+    /// @param task the task's id
+    /// @throws HttpRefusal 400 for a malformed id; 409 if the task is not running, or this server cannot reach the
+    ///     daemon of the task's node
     public static TaskContainerAddress of(DaemonAddress manager, String task) throws IOException {
         if (!task.matches("[a-z0-9]{1,25}")) {
             throw new HttpRefusal(400, "\"%s\" is not a task's id".formatted(task));
@@ -34,7 +37,10 @@ public record TaskContainerAddress(DaemonAddress engine, String container) {
         }
     }
 
-    /// Assumes that all nodes' engines use the manager's port and the same certificates.
+    /// Derives the address of a node's daemon, assuming that all daemons use the manager's TCP port and the same
+    /// certificates.
+    ///
+    /// @throws HttpRefusal 409 if the manager is not reached over TCP
     private static DaemonAddress engineOf(DaemonAddress manager, JsonObject node) throws HttpRefusal {
         String name = node.text("Description.Hostname");
         String address = node.text("Status.Addr");

@@ -10,9 +10,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The tasks that have followed each other in one place of a service.
+/// The task history of one slot of a service, or of one node for a global service.
 ///
-/// @param tasks newest first; not empty
+/// @param tasks the tasks, newest first; never empty
 record TaskSlot(List<ListedTask> tasks) {
     private static final Duration DEFAULT_RESTART_DELAY = Duration.ofSeconds(5);
 
@@ -20,7 +20,9 @@ record TaskSlot(List<ListedTask> tasks) {
         tasks = tasks.stream().sorted(ListedTask.NEWEST_FIRST).toList();
     }
 
-    /// @param service empty if it was removed
+    /// Groups a service's tasks by slot number, or by node for a global service.
+    ///
+    /// @param service the service; an empty object if the service was removed
     static List<TaskSlot> of(JsonObject service, Collection<ListedTask> tasks) {
         // A job counts its slots from 0, which the API leaves out.
         boolean isNumbered = service.has("Spec.Mode.ReplicatedJob");
@@ -34,18 +36,19 @@ record TaskSlot(List<ListedTask> tasks) {
         return slots.values().stream().map(TaskSlot::new).toList();
     }
 
-    /// The task that holds the slot or, without one, the newest.
+    /// Returns the slot's current task: the newest task that should run, or else the newest task.
     ListedTask head() {
         return tasks.stream().filter(ListedTask::isDesired).findFirst().orElse(tasks.getFirst());
     }
 
-    /// Whether its last task has ended by itself, and the restart policy allows no other.
+    /// Returns whether the slot's last task has exited without being stopped, and the restart policy allows no
+    /// replacement.
     boolean isGivenUp() {
         return !head().isDesired() && head().hasEndedByItself();
     }
 
-    /// The same rule as in `panal service why`: two tasks in a row ended early, and none has run for a minute
-    /// since.
+    /// Returns whether the slot is in a crash loop: two consecutive tasks exited early, and no task has since run
+    /// for a minute. `panal service why` uses the same rule.
     boolean isCrashLooping(Instant now) {
         ListedTask head = head();
         boolean isStable =
@@ -54,17 +57,19 @@ record TaskSlot(List<ListedTask> tasks) {
         return head.isDesired() && !isStable && !isDone && crashCount() > 1;
     }
 
-    /// Whether the leader counts the crashes. Docker's does not, so only the tasks that it keeps can be counted.
+    /// Returns whether the leader reports the slot's crash count. Docker's leader does not, so only the retained
+    /// tasks can be counted there.
     boolean hasLeaderCrashCount() {
         return head().json().has("CrashLoop");
     }
 
-    /// How many tasks in a row ended early before the head.
+    /// Returns the number of consecutive tasks that exited early before the current task.
     long crashCount() {
         return hasLeaderCrashCount() ? head().json().number("CrashLoop.Count") : crashedTasks().size();
     }
 
-    /// The tasks before the head that ended early, back to the last stable run or update; newest first.
+    /// Returns the current task's predecessors that exited early, newest first, back to the last stable run or
+    /// spec change.
     List<ListedTask> crashedTasks() {
         ListedTask head = head();
         return tasks.stream()
@@ -77,7 +82,10 @@ record TaskSlot(List<ListedTask> tasks) {
                 .toList();
     }
 
-    /// The API does not say when an ended task began to run, but it waited for the restart delay at least.
+    /// Returns whether a terminated task was rejected, or ran too briefly to count as stable.
+    ///
+    /// The API omits a terminated task's start time, so the start is estimated as the creation time plus the
+    /// restart delay.
     private static boolean wasShortLived(ListedTask task) {
         String path = "Spec.RestartPolicy.Delay";
         Duration delay = task.json().has(path) ? Duration.ofNanos(task.json().number(path)) : DEFAULT_RESTART_DELAY;

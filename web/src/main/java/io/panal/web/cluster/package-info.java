@@ -1,6 +1,6 @@
-/// Reads, watches and changes one cluster for the page.
+/// Reads, watches and changes a cluster on behalf of the dashboard page.
 ///
-/// **Invariant:** uses only the Engine API, so it works with Docker's swarms too.
+/// **Invariant:** uses only the Engine API, and so works with Docker's swarms too.
 @NullMarked
 package io.panal.web.cluster;
 

@@ -9,7 +9,7 @@ import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.exc.UnrecognizedPropertyException;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Converts between records and JSON, by the names of their components.
+/// Parses JSON request bodies into records and serializes responses, using the component names as field names.
 public final class JsonRecords {
     public static final JsonMapper JSON = JsonMapper.builder()
             .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
@@ -18,9 +18,9 @@ public final class JsonRecords {
 
     private JsonRecords() {}
 
-    /// The request's body; an empty one counts as an empty object.
+    /// Parses the request's JSON body as `type`. An empty body counts as an empty object.
     ///
-    /// @throws HttpRefusal 400 if it does not match the record
+    /// @throws HttpRefusal 400 if the body is malformed or has an unknown field
     public static <T> T read(Exchange exchange, Class<T> type) throws IOException {
         byte[] bytes = exchange.bodyBytes();
         try {
@@ -36,6 +36,7 @@ public final class JsonRecords {
         }
     }
 
+    /// Sends `value` as a JSON response with the HTTP status code `status`.
     public static void respond(Exchange exchange, int status, Object value) throws IOException {
         exchange.respondJson(status, JSON.writeValueAsBytes(value));
     }

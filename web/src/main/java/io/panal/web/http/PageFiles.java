@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 
-/// The files of the built page, which are small enough to stay in memory, compressed.
+/// Serves the static files of the built web page. The files are small, so the gzipped content is cached in memory.
 public final class PageFiles {
     private static final String INDEX = "/index.html";
     private static final Map<String, String> CONTENT_TYPES_BY_EXTENSION = Map.of(
@@ -25,7 +25,7 @@ public final class PageFiles {
             "png", "image/png",
             "woff2", "font/woff2",
             "txt", "text/plain; charset=utf-8");
-    /// The page loads nothing from other sites, and other sites cannot frame it.
+    /// The page's Content Security Policy, which forbids loading from other sites and framing by other sites.
     private static final String CONTENT_SECURITY_POLICY = "default-src 'none'; script-src 'self'; style-src 'self' 'unsafe-inline';"
             + " img-src 'self' data: blob:; font-src 'self' data:; connect-src 'self'; worker-src 'self' blob:;"
             + " form-action 'none'; frame-ancestors 'none'; base-uri 'none'";
@@ -37,8 +37,10 @@ public final class PageFiles {
         this.files = Map.copyOf(files);
     }
 
+    /// Indexes the files of the built page by URL path.
+    ///
     /// @param pageDirectory the directory with the built page
-    /// @throws IOException if it contains no page
+    /// @throws IOException if the directory has no `index.html`
     public static PageFiles of(Path pageDirectory) throws IOException {
         if (!Files.exists(pageDirectory.resolve("index.html"))) {
             throw new IOException("the page has not been built: there is no index.html in " + pageDirectory);
@@ -52,8 +54,10 @@ public final class PageFiles {
         return new PageFiles(files);
     }
 
-    /// Answers with the file of that name, or with the page itself if there is no such file: the page handles its
-    /// own paths.
+    /// Responds with the requested static file, or with `index.html` for a path that the page routes on the client
+    /// side.
+    ///
+    /// @throws HttpRefusal 404 for a missing file in the root; 405 for methods other than GET and HEAD
     public void respond(Exchange exchange) throws IOException {
         if (!exchange.method().equals("GET") && !exchange.method().equals("HEAD")) {
             throw new HttpRefusal(405, "only GET is allowed here");

@@ -8,24 +8,26 @@ import java.security.MessageDigest;
 import java.util.Map;
 import java.util.Optional;
 
-/// Authenticates requests, and refuses those that a foreign site's page causes.
+/// Authenticates requests to the web server by token, and rejects cross-origin requests.
 ///
-/// Only a token counts, also on the loopback: containers with the host's network and the daemon's downloads come from
-/// there as root. It is no cookie, because browsers send cookies to all ports of a host.
+/// A token is required even on loopback, because host-network containers and the daemon's downloads connect from
+/// loopback as root. The token is not a cookie, because browsers send cookies to all ports of a host.
 ///
-/// @param isTls whether browsers use `https`; otherwise they connect to their own loopback
+/// @param isTls whether browsers use `https`; otherwise browsers must connect through loopback
 public record RequestAuthenticator(Tokens tokens, boolean isTls) {
-    /// Headers of every answer; only [PageFiles] replaces them. Bytes of machines, containers and engines thus
-    /// never run as a page of this origin.
+    /// The default headers of every response, which only [PageFiles] overrides. The headers prevent content from
+    /// machines, containers and daemons from running as a page of this origin.
     public static final Map<String, String> SECURITY_HEADERS = Map.of(
             "Content-Security-Policy", "sandbox; default-src 'none'; frame-ancestors 'none'",
             "X-Content-Type-Options", "nosniff",
             "Cache-Control", "no-store");
 
-    /// The tokens in the teacher's links.
+    /// The access tokens for the teacher and student roles, as contained in the teacher's links.
     public record Tokens(String teacher, String student) {}
 
-    /// @throws HttpRefusal 403 if another site's page causes the request
+    /// Validates the request's `Origin` header and, without TLS, requires a loopback name in `Host`.
+    ///
+    /// @throws HttpRefusal 403 if the request comes from another site's page, or names another host
     public void checkOrigin(Exchange exchange) throws HttpRefusal {
         Optional<String> origin = exchange.header("Origin");
         String ownOrigin =
@@ -38,7 +40,10 @@ public record RequestAuthenticator(Tokens tokens, boolean isTls) {
         }
     }
 
-    /// The token is in the header `Authorization`, or in the query: a browser's websockets cannot set headers.
+    /// Returns the role that the request's token grants; `NONE` for a missing or wrong token.
+    ///
+    /// The token is read from the `Authorization` header, or else from the query, because a browser's WebSocket
+    /// cannot set headers.
     public VisitorRole role(Exchange exchange) {
         String token = exchange.header("Authorization")
                 .map(value -> value.replaceFirst("^Bearer ", ""))
@@ -49,7 +54,7 @@ public record RequestAuthenticator(Tokens tokens, boolean isTls) {
         return equalsInConstantTime(token, tokens.student()) ? VisitorRole.STUDENT : VisitorRole.NONE;
     }
 
-    /// Whether the browser runs on this host.
+    /// Returns whether the request comes from a loopback address, as from a browser on this host.
     public boolean isLocal(Exchange exchange) {
         return exchange.peer()
                 .map(InetSocketAddress::getAddress)

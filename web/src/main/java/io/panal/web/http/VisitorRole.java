@@ -2,7 +2,8 @@ package io.panal.web.http;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 
-/// What somebody may do without a session's key.
+/// The server-wide permissions of a visitor, which apply without the key of a playground session. A teacher may do
+/// everything, and a student may create sessions.
 public enum VisitorRole {
     /// Everything.
     @JsonProperty("teacher")
@@ -13,6 +14,7 @@ public enum VisitorRole {
     @JsonProperty("none")
     NONE;
 
+    /// Returns whether this role may create playground sessions, as teachers and students may.
     public boolean canCreateSessions() {
         return this != NONE;
     }

@@ -1,6 +1,6 @@
-/// Common parts of all pages and calls: authentication, files, JSON.
+/// Provides the HTTP code that the dashboard and the playground share: authentication, static files and JSON.
 ///
-/// **Invariant:** knows neither machines nor clusters.
+/// **Invariant:** this package depends on neither machines nor clusters.
 @NullMarked
 package io.panal.web.http;
 

@@ -3,17 +3,21 @@ package io.panal.web.lesson;
 import java.util.regex.Pattern;
 import tools.jackson.databind.JsonNode;
 
-/// Chooses the template for the machines that a course expects.
+/// Maps the `backend` of a Killercoda course to the playground template that provides suitable machines.
 final class Backends {
     private static final String ONE_MACHINE_TEMPLATE = "1-machine-without-swarm";
     private static final String TWO_MACHINES_TEMPLATE = "2-machines-without-swarm";
-    /// Killercoda's `ubuntu` in all sizes, and Katacoda's environments with Docker. All of our machines match them.
+    /// Matches the `imageid` values that any playground machine can replace: Killercoda's `ubuntu` in all sizes,
+    /// and Katacoda's environments with Docker.
     private static final Pattern DOCKER_IMAGE_IDS = Pattern.compile("(ubuntu|docker|bash|coreos|linux).*");
 
     private Backends() {}
 
-    /// @param backend `{"template": "3-managers-2-workers"}` for ours; `imageid` for Killercoda's
-    /// @throws InvalidCourseException if none of our machines match
+    /// Returns the name of the session template for a course's backend.
+    ///
+    /// @param backend the course's `backend` object: Panal's `{"template": "3-managers-2-workers"}`, or
+    ///     Killercoda's `imageid`
+    /// @throws InvalidCourseException if no template matches
     static String template(JsonNode backend) throws InvalidCourseException {
         String template = backend.path("template").asString("");
         if (!template.isEmpty()) {

@@ -13,17 +13,18 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The files of one course. Names that lead outside the directory of all courses, by dots or links, are refused.
+/// Reads the files of one course, and rejects path traversal out of the courses' root through `..` or symlinks.
 ///
-/// @param root   the directory of all courses, without links
-/// @param folder the course's directory in it
+/// @param root the real path of the directory of all courses
+/// @param folder the course's directory within `root`
 record CourseFolder(Path root, Path folder) {
     private static final long TEXT_BYTES_MAX = 1 << 20;
     private static final Pattern LANGUAGE_TAG = Pattern.compile("[a-z]{2,3}(-[A-Za-z]{2,4})?");
 
-    /// An existing file.
+    /// Resolves the name of an existing regular file.
     ///
-    /// @param name relative to the course's directory
+    /// @param name the path relative to the course's directory
+    /// @throws InvalidCourseException if the file is missing or outside the root
     Path file(String name) throws IOException {
         try {
             Path file = folder.resolve(name);
@@ -51,7 +52,7 @@ record CourseFolder(Path root, Path folder) {
         }
     }
 
-    /// A text with its translations, which are beside it: `text.es.md` for `text.md`.
+    /// Reads a text file and the translations in the same directory, such as `text.es.md` for `text.md`.
     LocalizedText readLocalized(String name) throws IOException {
         Map<String, String> texts = new TreeMap<>();
         texts.put(LocalizedText.DEFAULT_LANGUAGE, readText(name));
@@ -73,15 +74,15 @@ record CourseFolder(Path root, Path folder) {
         return new LocalizedText(texts);
     }
 
-    /// A file's directory, relative to the directory of all courses; empty for that directory itself.
+    /// Returns a file's directory, relative to the root of all courses; an empty string for the root.
     String directoryOf(String name) throws IOException {
         return root.relativize(file(name).toRealPath().resolveSibling("").normalize())
                 .toString();
     }
 
-    /// The files in the course's `assets` that match a pattern such as `*.yaml` or `app/**`, by their names there.
+    /// Finds the files in the course's `assets` directory that match a glob such as `*.yaml` or `app/**`.
     ///
-    /// @return empty if none match
+    /// @return the files, by path relative to `assets`; empty if none match
     Map<String, Path> assets(String pattern) throws IOException {
         Path assets = folder.resolve("assets");
         Map<String, Path> found = new TreeMap<>();

@@ -16,7 +16,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Reads courses in Killercoda's format (killercoda.com/creators), including Katacoda's older names `code` and
+/// Parses a course in Killercoda's format (killercoda.com/creators), including Katacoda's older keys `code` and
 /// `courseData`. Panal's extensions use keys and files that Killercoda ignores.
 final class CourseReader {
     static final String INDEX = "index.json";
@@ -32,7 +32,9 @@ final class CourseReader {
         this.name = name;
     }
 
-    /// @throws InvalidCourseException if one of its files is invalid
+    /// Parses a course from `index.json` and the referenced files.
+    ///
+    /// @throws InvalidCourseException if any of the files is invalid
     static LessonCourse read(CourseFolder files, String name) throws IOException {
         return new CourseReader(files, name).read();
     }
@@ -105,6 +107,8 @@ final class CourseReader {
                 scripts);
     }
 
+    /// Reads and parses the script file that a step names under `key` or the legacy key; empty if neither key is
+    /// set.
     private Optional<Script> readScript(JsonNode step, String key, String legacyKey, String jsonPath) throws IOException {
         Optional<String> file = stringField(step, key, jsonPath);
         if (file.isEmpty()) {
@@ -122,7 +126,7 @@ final class CourseReader {
         }
     }
 
-    /// A text from the index with its translations, which are beside it: `"titles": {"es": "..."}` beside
+    /// Reads a string field of the index, with the translations from the plural key: `"titles": {"es": "..."}` for
     /// `"title"`.
     private static Optional<LocalizedText> localizedField(JsonNode node, String key) throws InvalidCourseException {
         Map<String, String> texts = new TreeMap<>();
@@ -134,7 +138,9 @@ final class CourseReader {
         return texts.isEmpty() ? Optional.empty() : Optional.of(new LocalizedText(texts));
     }
 
-    /// @return empty if it is missing or blank
+    /// Returns a string field; empty if missing or blank.
+    ///
+    /// @throws InvalidCourseException if the value is not a string
     private static Optional<String> stringField(JsonNode node, String key, String where) throws InvalidCourseException {
         JsonNode value = node.get(key);
         if (value == null || value.isNull()) {

@@ -12,10 +12,12 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Runs a course in a session's machines. It has no state; the `Progress` contains the current step.
+/// Sets up, verifies and solves the steps of a course in a session's machines. The class is stateless; the
+/// session's `Progress` holds the current step.
 public final class CourseRunner {
     private static final String SCRIPT_DIRECTORY = "/var/lib/lesson";
-    /// An argument of a shell may have 128 KiB, and base64 needs four bytes for three.
+    /// The size of the chunks in which an asset is copied to a machine. A shell argument is limited to 128 KiB,
+    /// and Base64 expands three bytes to four.
     private static final int UPLOAD_CHUNK_BYTES = 60_000;
     private static final int MESSAGE_LENGTH_MAX = 2000;
     private static final Pattern LANGUAGE_PREFIXED_LINE = Pattern.compile("([a-z]{2}): (.*)");
@@ -24,18 +26,19 @@ public final class CourseRunner {
     private final MachineShell shell;
     private final ScriptRunner scripts;
 
+    /// Creates a runner that executes the course's scripts through `shell`.
     public CourseRunner(LessonCourse course, MachineShell shell) {
         this.course = course;
         this.shell = shell;
         this.scripts = new ScriptRunner(shell);
     }
 
-    /// Whether a step is done.
+    /// The result of verifying a step of a course.
     ///
-    /// @param message the script's message, in the reader's language if it has several
+    /// @param message the output of the verify script, in the student's language if available
     public record Verdict(boolean passed, String message) {}
 
-    /// Copies the course's files to the machines.
+    /// Copies the course's asset files into the machines, and sets the file modes.
     public void copyAssets() throws IOException {
         for (Asset asset : course.assets()) {
             String machine = scripts.resolveMachine("", asset.host());
@@ -54,8 +57,10 @@ public final class CourseRunner {
         }
     }
 
-    /// Begins a step for the first time. Its background script starts, and this does not wait for it.
+    /// Sets up a step on the first visit: starts the background script without waiting, and installs the
+    /// foreground script.
     ///
+    /// @param number the step's index, from 0
     /// @return a command for the first machine's terminal, if the step has a foreground script
     public Optional<String> beginStep(int number) throws IOException {
         Step step = course.steps().get(number);
@@ -85,10 +90,10 @@ public final class CourseRunner {
         return Optional.of(". " + file);
     }
 
-    /// Checks whether a step is done. A step without a script counts as done.
+    /// Runs a step's verify script to check whether the step is done. A step without that script counts as done.
     ///
-    /// Lines of the script's output that begin with `es:` are for readers of Spanish, and so on; others are for
-    /// all.
+    /// An output line with a language prefix, such as `es:`, is shown only in that language; other lines are
+    /// always shown.
     public Verdict verify(int number, String language) throws IOException {
         Optional<Script> script = course.steps().get(number).scripts().verify();
         if (script.isEmpty()) {
@@ -114,16 +119,17 @@ public final class CourseRunner {
         return text.substring(Math.max(0, text.length() - MESSAGE_LENGTH_MAX));
     }
 
-    /// Whether scripts can do all steps before this one.
+    /// Returns whether all steps before this index can be completed automatically: each step with a verify script
+    /// has a solution script.
     public boolean canSkipTo(int number) {
         return course.steps().subList(0, number).stream()
                 .map(Step::scripts)
                 .allMatch(stepScripts -> stepScripts.verify().isEmpty() || stepScripts.solution().isPresent());
     }
 
-    /// Does a step by its scripts, including those that begin it.
+    /// Completes a step automatically, by running the background script and then the solution script.
     ///
-    /// @throws InvalidCourseException if one of the scripts fails, with its output
+    /// @throws InvalidCourseException with the script's output if a script fails
     public void solve(int number) throws IOException {
         var step = course.steps().get(number).scripts();
         for (Optional<Script> script : Arrays.asList(step.background(), step.solution())) {

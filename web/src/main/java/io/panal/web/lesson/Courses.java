@@ -16,10 +16,11 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// The courses in some directories. They are read for each request, so authors see their changes at once.
+/// Discovers and loads the playground's courses from directories. Courses are reread on each request, so that
+/// authors see changes immediately.
 ///
-/// A directory with an `index.json` is a course; others are searched, so you can pass a whole repository. If two
-/// courses have the same name, the later directory's counts.
+/// A directory with an `index.json` is a course. Other directories are searched recursively, so a root may be a
+/// whole repository. If two courses have the same name, the course in the later root wins.
 public final class Courses {
     private static final int SEARCH_DEPTH_MAX = 4;
     private static final String ORDER_FILE = "structure.json";
@@ -27,7 +28,9 @@ public final class Courses {
 
     private final List<Path> roots;
 
-    /// @throws InvalidCourseException if one of them is not a directory
+    /// Creates a catalog of the courses below `directories`.
+    ///
+    /// @throws InvalidCourseException if a path is not a directory
     public Courses(List<Path> directories) throws IOException {
         List<Path> real = new ArrayList<>();
         for (Path directory : directories) {
@@ -39,12 +42,12 @@ public final class Courses {
         this.roots = List.copyOf(real);
     }
 
-    /// A course that was found.
+    /// A discovered course, either parsed or with a parse error.
     ///
-    /// @param problem empty if the course is valid
+    /// @param problem the error message; empty if the course is valid
     public record CatalogEntry(String name, Optional<LessonCourse> course, String problem) {}
 
-    /// All courses, in the order of `structure.json`, otherwise by name.
+    /// Loads all courses, including the invalid courses, in the order of `structure.json` and otherwise by name.
     public List<CatalogEntry> all() throws IOException {
         List<CatalogEntry> all = new ArrayList<>();
         for (Map.Entry<String, CourseFolder> entry : folders().entrySet()) {
@@ -61,18 +64,19 @@ public final class Courses {
         }
     }
 
-    /// @return empty if there is none with this name
-    /// @throws InvalidCourseException if it is invalid
+    /// Loads the course with this name; empty if there is none.
+    ///
+    /// @throws InvalidCourseException if the course is invalid
     public Optional<LessonCourse> course(String name) throws IOException {
         CourseFolder folder = folders().get(name);
         return folder == null ? Optional.empty() : Optional.of(CourseReader.read(folder, name));
     }
 
-    /// An image of a course.
+    /// Resolves an image file that a course's text refers to.
     ///
-    /// @param relativePath its path relative to the directory of all courses; begins with
+    /// @param relativePath the path relative to the root of all courses, which begins with
     ///     [LessonCourse.Step#folder]
-    /// @return empty if it does not exist or is not an image
+    /// @return the file; empty if missing or not an image
     public Optional<Path> picture(String course, String relativePath) throws IOException {
         CourseFolder folder = folders().get(course);
         String extension = relativePath.substring(relativePath.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT);
@@ -105,7 +109,7 @@ public final class Courses {
         }
     }
 
-    /// Subdirectories: first those in `structure.json`, then the others by name.
+    /// Returns the non-hidden subdirectories: first the entries of `structure.json`, then the rest by name.
     private static List<Path> orderedSubdirectories(Path directory) throws IOException {
         List<Path> ordered = new ArrayList<>();
         Path structure = directory.resolve(ORDER_FILE);
@@ -125,7 +129,7 @@ public final class Courses {
         return ordered;
     }
 
-    /// An invalid file is ignored.
+    /// Returns the directory names that a `structure.json` lists; an empty list if the file is not valid JSON.
     private static List<String> readOrderFile(Path structure) throws IOException {
         try {
             List<String> items = new ArrayList<>();

@@ -2,7 +2,8 @@ package io.panal.web.lesson;
 
 import java.io.IOException;
 
-/// An invalid course. The message tells its author which file is wrong, and why.
+/// Signals an invalid course or a failed course script. The message gives the course's author the faulty file and
+/// the reason.
 public final class InvalidCourseException extends IOException {
     private static final long serialVersionUID = 1L;
 

@@ -3,9 +3,9 @@ package io.panal.web.lesson;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// A text in one or several languages, by codes such as `en`; never empty.
+/// A text in at least one language, keyed by language codes such as `en`.
 public record LocalizedText(Map<String, String> byLanguage) {
-    /// The language of courses that name none, and the default if a language is missing.
+    /// The language of texts without a language code, and the fallback for a missing translation.
     static final String DEFAULT_LANGUAGE = "en";
 
     public LocalizedText {
@@ -19,7 +19,8 @@ public record LocalizedText(Map<String, String> byLanguage) {
         return new LocalizedText(Map.of(DEFAULT_LANGUAGE, text));
     }
 
-    /// The text in this language or, if missing, in another.
+    /// Returns the text in the requested language, falling back to English and then to the alphabetically first
+    /// language.
     public String inLanguage(String language) {
         String first = new TreeMap<>(byLanguage).firstEntry().getValue();
         return byLanguage.getOrDefault(language, byLanguage.getOrDefault(DEFAULT_LANGUAGE, first));

@@ -3,23 +3,25 @@ package io.panal.web.lesson;
 import java.io.IOException;
 import java.util.List;
 
-/// A session's machines, as a lesson uses them.
+/// Lets a lesson run scripts and inject faults in the machines of a playground session.
 public interface MachineShell {
-    /// Their names in order. Scripts run in the first one by default.
+    /// Returns the names of the session's machines, in order. Scripts run in the first machine by default.
     List<String> machines() throws IOException;
 
-    /// Runs a script with bash, as root in `/root`, and waits for its end. It is killed after five minutes.
+    /// Runs a script with bash, as root in `/root`, and waits for the exit. The script is killed after five
+    /// minutes.
     ///
     /// @throws IOException if the machine is not running
     ScriptResult run(String machine, String script) throws IOException;
 
-    /// Causes or undoes a fault, and waits until this is done.
+    /// Injects or repairs a fault of a machine, and waits for completion.
     ///
-    /// @param kind the API's name for it
+    /// @param kind the fault's name in the playground API, such as `kill`
+    /// @param isRepair whether to repair the fault instead of injecting the fault
     void injectOrRepairFault(String machine, String kind, boolean isRepair) throws IOException;
 
-    /// A script's result.
+    /// The exit status and output of a script.
     ///
-    /// @param output both output streams
+    /// @param output the combined stdout and stderr
     record ScriptResult(int status, String output) {}
 }

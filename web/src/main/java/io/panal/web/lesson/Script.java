@@ -5,15 +5,13 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A lesson's script, split into commands and faults.
+/// A lesson's script, split into blocks of shell commands and fault injections.
 ///
-/// These instructions for Panal are comments for a shell:
+/// The directives for Panal are comments to a shell:
 ///
-/// ```
-/// #panal: on worker1            the following commands run there instead of in the session's first machine
-/// #panal: fault kill worker1    cuts the machine's power; the API has other kinds of faults
-/// #panal: mend kill worker1     undoes the fault
-/// ```
+/// - `#panal: on worker1` runs the following commands in that machine instead of the session's first machine.
+/// - `#panal: fault kill worker1` cuts the machine's power; the API has other kinds of faults.
+/// - `#panal: mend kill worker1` undoes the fault.
 public record Script(List<Part> parts) {
     private static final Pattern DIRECTIVE = Pattern.compile("#panal: +(?:on +(\\S+)|(fault|mend) +(\\S+) +(\\S+))\\s*");
 
@@ -21,12 +19,16 @@ public record Script(List<Part> parts) {
         parts = List.copyOf(parts);
     }
 
-    /// One thing that a script does.
+    /// One action of a lesson's script: a block of shell commands, or a fault.
     public sealed interface Part {
-        /// @param machine empty for the session's first
+        /// A block of shell commands to run in one machine.
+        ///
+        /// @param machine the machine's name; empty for the session's first machine
         record Commands(String machine, String text) implements Part {}
 
-        /// @param isRepair whether the fault is taken back
+        /// A directive that injects or repairs a fault of a machine.
+        ///
+        /// @param isRepair whether the fault is repaired rather than injected
         record Fault(String machine, String kind, boolean isRepair) implements Part {}
     }
 
@@ -56,6 +58,7 @@ public record Script(List<Part> parts) {
         return new Script(parts);
     }
 
+    /// Moves the buffered lines into a new part, and drops a buffer with only comments and blank lines.
     private static void flushCommands(List<Part> parts, String machine, StringBuilder commands) {
         boolean isSilent = commands.toString().lines().allMatch(line -> line.isBlank() || line.startsWith("#"));
         if (!isSilent) {

@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Runs a script's parts in order, and stops at the first failure.
+/// Runs the parts of a lesson's script in a session's machines, in order, and stops at the first failure.
 final class ScriptRunner {
-    /// `{{TOKEN = manager1: docker swarm join-token -q worker}}` is replaced by the command's output in that
-    /// machine. The page uses the same syntax in texts.
+    /// Matches a placeholder such as `{{TOKEN = manager1: docker swarm join-token -q worker}}`, which is replaced
+    /// by the command's output in that machine. The page uses the same syntax in lesson texts.
     private static final Pattern COMMAND_PLACEHOLDER = Pattern.compile("\\{\\{\\s*\\w+\\s*=\\s*([A-Za-z0-9-]+)\\s*:\\s*(.+?)\\s*}}");
 
     private final MachineShell shell;
@@ -19,7 +19,9 @@ final class ScriptRunner {
         this.shell = shell;
     }
 
-    /// @return the last part's status, and the output of all parts
+    /// Runs a script until the end or the first non-zero exit status.
+    ///
+    /// @return the status of the last executed part, and the output of all parts
     ScriptResult run(Script script) throws IOException {
         StringBuilder output = new StringBuilder();
         for (Part part : script.parts()) {
@@ -37,11 +39,14 @@ final class ScriptRunner {
         return new ScriptResult(0, output.toString());
     }
 
+    /// Returns the machine's name, or the session's first machine if the name is empty.
     String resolveMachine(String name) throws IOException {
         return resolveMachine(name, 0);
     }
 
-    /// @param name empty to use the number
+    /// Returns the machine's name or, if the name is empty, the session's machine at a zero-based index.
+    ///
+    /// @throws InvalidCourseException if the session has too few machines
     String resolveMachine(String name, int index) throws IOException {
         if (!name.isEmpty()) {
             return name;

@@ -1,6 +1,8 @@
-/// Lessons: reads courses in Killercoda's format, runs and checks them.
+/// Implements the playground's lessons: parses courses in Killercoda's format, runs the scripts and verifies the
+/// steps.
 ///
-/// **Invariant:** reads only files in the courses' directories, and uses machines only through [MachineShell].
+/// **Invariant:** this package reads only files in the course directories, and accesses machines only through
+/// [MachineShell].
 @NullMarked
 package io.panal.web.lesson;
 

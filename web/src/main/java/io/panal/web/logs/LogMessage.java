@@ -1,26 +1,30 @@
 package io.panal.web.logs;
 
-/// One line of JSON in the answer to `GET logs`.
+/// One message of the newline-delimited JSON response to `GET logs`.
 sealed interface LogMessage {
-    /// A line, or a part of a long one: only the last part ends with a line end.
+    /// A log line, or a fragment of a long line. Only the last fragment ends with a newline.
+    ///
+    /// @param isError whether the text came from stderr
     record Piece(Origin from, String time, boolean isError, String text) implements LogMessage {}
 
-    /// The ids of what has printed a line.
+    /// The ids of the service, task and node that produced a log line.
     record Origin(String service, String task, String node) {}
 
-    /// Some lines cannot be read; the others go on.
+    /// Reports that some log lines are unavailable. The stream continues with the other lines.
     ///
-    /// @param missing the engine's reason
+    /// @param missing the reason, usually from the daemon
     record Missing(String missing) implements LogMessage {}
 
-    /// A followed log has broken off. This is the last message: the client asks again.
+    /// Reports that a followed log was interrupted. This message is the last, and the client must reconnect.
+    ///
+    /// @param broken the reason
     record Broken(String broken) implements LogMessage {}
 
-    /// Tells a quiet log from a dead connection.
+    /// A heartbeat, with which the client distinguishes a quiet log from a dead connection.
     ///
     /// @param alive the server's time, in milliseconds since 1970
     record Alive(long alive) implements LogMessage {}
 
-    /// All has been sent.
+    /// Marks the regular end of the response, after all log lines were sent.
     record End(boolean end) implements LogMessage {}
 }

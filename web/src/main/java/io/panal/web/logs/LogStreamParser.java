@@ -12,23 +12,29 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Reads the Engine API's log of a service or task, with time stamps and details.
+/// Parses the Engine API's log stream of a service or task, with timestamps and details, into [LogMessage]s.
 final class LogStreamParser {
+    /// The highest stream number in a multiplexed log, which carries the daemon's own errors.
     private static final int SYSTEM_ERROR_STREAM = 3;
     private static final int STDERR = 2;
 
-    /// Engines cut lines into parts of 16 KiB.
+    /// Limits the buffered characters of a TTY log line; a frame may have twice as many bytes. Daemons split lines
+    /// into fragments of 16 KiB.
     private static final int BUFFERED_LINE_MAX = 64 << 10;
 
-    /// The details are ordered by name, and the log driver's options may add more.
+    /// Matches the header of a log line: the timestamp, and the details with the node, service and task ids. The
+    /// details are sorted by name, and the log driver's options may add more.
     private static final Pattern LINE_HEADER = Pattern.compile("(\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{9}Z) "
             + "\\S{0,2000}?com\\.docker\\.swarm\\.node\\.id=(\\w{1,64}),com\\.docker\\.swarm\\.service\\.id=(\\w{1,64}),"
             + "com\\.docker\\.swarm\\.task\\.id=(\\w{1,64})(?:,\\S{0,2000})? ");
 
     private final Receiver receiver;
+    /// The origin and time of the TTY line whose newline has not arrived yet.
     private Optional<LogMessage.Piece> currentHeader = Optional.empty();
 
+    /// A callback for the messages parsed from a log stream.
     interface Receiver {
+        /// Receives the next log message, and may block to apply backpressure.
         void accept(LogMessage message) throws InterruptedException;
     }
 
@@ -36,6 +42,7 @@ final class LogStreamParser {
         this.receiver = receiver;
     }
 
+    /// Parses a multiplexed or TTY log stream to the end, and passes each message to `receiver`.
     static void read(InputStream log, Receiver receiver) throws IOException, InterruptedException {
         var in = new BufferedInputStream(log);
         in.mark(1);
@@ -83,10 +90,11 @@ final class LogStreamParser {
         emitFragments(line, true);
     }
 
-    /// Nothing but the next head marks the end of a long line's part.
+    /// Splits buffered TTY output at the line headers, and emits the fragments. Only the next header marks the end
+    /// of a long line's fragment.
     ///
-    /// @param line loses what is passed on
-    /// @param isWhole otherwise its last part may go on, and stays unless it is the only one
+    /// @param line the buffer, from which the emitted text is removed
+    /// @param isWhole whether the line is complete; otherwise the last of several fragments stays buffered
     private void emitFragments(StringBuilder line, boolean isWhole) throws InterruptedException {
         Matcher head = LINE_HEADER.matcher(line);
         int start = 0;
@@ -105,6 +113,7 @@ final class LogStreamParser {
         }
     }
 
+    /// Emits TTY output under the current header, or as a report of missing lines if there is no header.
     private void emitText(String text) throws InterruptedException {
         if (text.isEmpty()) {
             return;
@@ -119,7 +128,9 @@ final class LogStreamParser {
         }
     }
 
-    /// While a client follows a log, Panal reports a node that it cannot reach as a line of one of its tasks.
+    /// Passes a log line to the receiver, converting `node … is not available` to a report of missing lines.
+    ///
+    /// In a followed log, Panal reports an unreachable node as a line from one of the node's tasks.
     private void emit(LogMessage.Piece piece) throws InterruptedException {
         boolean isReport = piece.text().equals("node " + piece.from().node() + " is not available\n");
         receiver.accept(isReport ? new LogMessage.Missing(piece.text().strip()) : piece);

@@ -25,12 +25,13 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
-/// The logs of several services and tasks in one answer, because a browser opens only six connections to a host.
+/// Merges the logs of several services and tasks into one streamed response, because a browser opens only six
+/// connections per host.
 public final class MergedLogs {
     private static final int SOURCES_MAX = 250;
     private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(5);
 
-    /// A slow client slows the readers down.
+    /// The queue from the log readers to the response. The bound applies backpressure if the client is slow.
     private final BlockingQueue<LogMessage> messages = new ArrayBlockingQueue<>(256);
 
     private final DaemonAddress manager;
@@ -41,8 +42,10 @@ public final class MergedLogs {
         this.follows = follows;
     }
 
-    /// The parameters are `service` and `task`, each any number of times, and the engine's `since`, `tail` and
-    /// `follow`.
+    /// Streams the requested logs as newline-delimited JSON. The query parameters are `service` and `task`, both
+    /// repeatable, and the Engine API's `since`, `tail` and `follow`.
+    ///
+    /// @throws HttpRefusal 400 for an invalid name or more than 250 sources
     public static void respond(Exchange exchange, DaemonAddress manager) throws IOException {
         var logs = new MergedLogs(manager, exchange.query().isSet("follow"));
         List<RequestPath> paths = logs.logRequestPaths(exchange);
@@ -95,7 +98,7 @@ public final class MergedLogs {
             try (var engine = new EngineClient(() -> new HttpConnection(manager), "");
                     InputStream log = engine.stream(path)) {
                 LogStreamParser.read(log, messages::put);
-                // A daemon that stops ends the log of a service in good order.
+                // A daemon that shuts down closes a service's log stream without an error.
                 if (follows && path.operation() == Operation.SERVICE_LOGS) {
                     messages.put(new LogMessage.Broken("the manager has ended the log"));
                 }
@@ -111,6 +114,7 @@ public final class MergedLogs {
         }
     }
 
+    /// Writes queued messages and heartbeats until all sources have ended or a followed log is interrupted.
     private void streamQueue(OutputStream out, int sources) throws IOException, InterruptedException {
         long beatAt = System.nanoTime();
         int open = sources;

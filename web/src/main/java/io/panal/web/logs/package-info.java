@@ -1,6 +1,6 @@
-/// The logs of services and tasks, as the page reads them.
+/// Streams the logs of services and tasks to the dashboard page.
 ///
-/// **Invariant:** output is never held beyond a fixed size, and an answer that lacks lines says so.
+/// **Invariant:** buffered output never exceeds a fixed size, and a response with missing lines reports the gap.
 @NullMarked
 package io.panal.web.logs;
 

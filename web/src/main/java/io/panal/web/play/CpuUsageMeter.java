@@ -3,11 +3,13 @@ package io.panal.web.play;
 import io.panal.machines.model.MachineUsage;
 import io.panal.web.play.SessionView.Load;
 
-/// Computes a machine's current processor use from its total time.
+/// Computes a machine's current CPU usage from successive readings of the cumulative CPU time.
 final class CpuUsageMeter {
     private long cpuNanos = -1;
     private long readAt;
 
+    /// Returns the memory usage, and the average cores used since the previous sample; 0 cores for the first
+    /// sample.
     synchronized Load sample(MachineUsage usage) {
         long now = System.nanoTime();
         boolean isFirst = cpuNanos < 0 || usage.cpuNanos() < cpuNanos;

@@ -4,15 +4,17 @@ import io.panal.http.HttpRefusal;
 import io.panal.machines.model.Fault;
 import java.util.Optional;
 
-/// A fault with the API's name.
+/// A fault to inject into a playground machine, as named in the API.
 ///
-/// @param kind  `kill`, `stop`, `pause`, `unplug`, `slow`, `lossy` or `full`
-/// @param value kilobits per second for `slow`, percent for `lossy`; 0 for the default
+/// @param kind the fault's name: `kill`, `stop`, `pause`, `unplug`, `slow`, `lossy` or `full`
+/// @param value the kilobits per second for `slow`, or the loss percentage for `lossy`; 0 for the default
 public record FaultSetting(String kind, int value) {
     private static final int DEFAULT_KILOBITS_PER_SECOND = 500;
     private static final int DEFAULT_LOSS_PERCENT = 20;
 
-    /// @throws HttpRefusal 400 if this fault does not exist
+    /// Validates this fault, and returns a copy with the default value filled in.
+    ///
+    /// @throws HttpRefusal 400 if the kind is unknown or the value is out of range
     public FaultSetting validate() throws HttpRefusal {
         return switch (kind) {
             case "kill", "stop", "pause", "unplug", "full" -> new FaultSetting(kind, 0);
@@ -33,7 +35,8 @@ public record FaultSetting(String kind, int value) {
         return new FaultSetting(kind, requested);
     }
 
-    /// Empty for faults that stop the machine, because they are not faults of a running machine.
+    /// Converts this setting to the fault of a running machine; empty for `kill` and `stop`, which stop the
+    /// machine.
     Optional<Fault> toRunningFault() {
         return switch (kind) {
             case "pause" -> Optional.of(new Fault.Paused());

@@ -6,14 +6,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Checks whether this host has memory for more machines.
+/// Admits new playground machines only if this host has enough available memory.
 final class HostMemory {
-    /// An idle manager with its share of containerd (see `docs/internals/measurements.md`), and one or two containers.
+    /// The estimated memory of one machine: an idle manager with a share of containerd (see
+    /// `docs/internals/measurements.md`), and one or two containers.
     private static final long MACHINE_BYTES = 256L << 20;
-    /// Memory that must stay free for the host itself.
+    /// The memory that must stay available for the host's own processes.
     private static final long RESERVE_BYTES = 512L << 20;
 
-    /// Machines that are being created. They do not use their memory yet.
+    /// The number of machines that are being created, and do not use the reserved memory yet.
     private static int pendingMachines;
 
     private HostMemory() {}
@@ -23,9 +24,9 @@ final class HostMemory {
                 >= RESERVE_BYTES + (pendingMachines + machines) * MACHINE_BYTES;
     }
 
-    /// Reserves memory for machines until they are created.
+    /// Reserves memory for machines that are about to be created, until [#release].
     ///
-    /// @throws HttpRefusal 507 if there is not enough
+    /// @throws HttpRefusal 507 if too little memory is available
     static synchronized void reserve(int machines) throws IOException {
         if (!hasRoomFor(machines)) {
             throw new HttpRefusal(507, "this host is full: it has no memory for %d more machines".formatted(machines));
@@ -33,7 +34,7 @@ final class HostMemory {
         pendingMachines += machines;
     }
 
-    /// The machines exist now, or were not created.
+    /// Releases the memory reservation of machines whose creation has finished or failed.
     static synchronized void release(int machines) {
         pendingMachines -= machines;
     }

@@ -6,25 +6,25 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// A session's progress in its lesson. Steps count from 0.
+/// The stored progress of a playground session in a lesson. Step indexes start at 0.
 ///
-/// @param name   the lesson's
-/// @param step   the current one
-/// @param passed steps whose check has succeeded
-/// @param begun  steps whose scripts have run in these machines
-/// @param check  the last one; empty in sessions of version 0.1.0
+/// @param name the lesson's name
+/// @param step the current step
+/// @param passed the steps whose check has succeeded
+/// @param begun the steps whose setup scripts have run in the current machines
+/// @param check the most recent check; empty if there was none, and in sessions of version 0.1.0
 public record LessonProgress(String name, int step, List<Integer> passed, List<Integer> begun, Optional<Check> check) {
     public LessonProgress {
         passed = List.copyOf(passed);
         begun = List.copyOf(begun);
     }
 
-    /// The result of a step's check.
+    /// The stored result of verifying one step of a lesson.
     ///
-    /// @param message the message as the student saw it
+    /// @param message the message that was shown to the student
     public record Check(int step, boolean passed, String message, Instant at) {}
 
-    /// The progress with new machines, in which all earlier steps are done.
+    /// Returns the progress for new machines at `step`, with all earlier steps marked as begun and passed.
     public static LessonProgress startingAt(String name, int step) {
         List<Integer> before = IntStream.range(0, step).boxed().toList();
         return new LessonProgress(name, step, before, before, Optional.empty());
@@ -34,6 +34,7 @@ public record LessonProgress(String name, int step, List<Integer> passed, List<I
         return new LessonProgress(name, newStep, passed, isBegun ? addSorted(begun, newStep) : begun, check);
     }
 
+    /// Returns a copy with the latest check, in which the checked step is marked as passed on success.
     public LessonProgress withCheck(Check last) {
         return new LessonProgress(
                 name, step, last.passed() ? addSorted(passed, last.step()) : passed, begun, Optional.of(last));

@@ -22,17 +22,19 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// The engines of a session's machines. Each request has a time limit, because frozen machines do not answer.
+/// Sends Engine API requests to the daemons in a session's machines. Each request has a timeout, because a frozen
+/// machine never responds.
 public record MachineEngines(Machines machines) {
     static final Duration SHORT_TIMEOUT = Duration.ofSeconds(2);
     static final Duration LONG_TIMEOUT = Duration.ofSeconds(60);
 
-    /// A request to an engine.
+    /// A callback that sends requests to one machine's daemon.
     interface EngineCall<T> {
+        /// Sends the requests through `engine`, and returns the result.
         T call(EngineClient engine) throws IOException;
     }
 
-    /// The engine's socket for this host's root.
+    /// Returns the address of a machine's daemon socket, as reachable by root on this host.
     ///
     /// @throws IOException if the machine is not running
     public DaemonAddress endpoint(MachineName name) throws IOException {
@@ -40,7 +42,10 @@ public record MachineEngines(Machines machines) {
         return new DaemonAddress("unix://" + root + MachineSocket.PATH, new MachineSocket(root), Optional.empty());
     }
 
-    /// The machine's user may have replaced the socket by a link, which must not lead to an engine of this host.
+    /// Connects to the daemon's socket with the path resolved inside the machine's root directory.
+    ///
+    /// The machine's user may have replaced the socket with a symlink, which must not lead to a daemon of this
+    /// host.
     record MachineSocket(Path root) implements DaemonAddress.Transport.Indirect {
         static final String PATH = "/run/panal/docker.sock";
 
@@ -54,6 +59,9 @@ public record MachineEngines(Machines machines) {
         }
     }
 
+    /// Runs a callback against a machine's daemon, and cancels the callback after the timeout.
+    ///
+    /// @throws IOException on failure or timeout
     <T> T call(MachineName name, Duration timeout, EngineCall<T> request) throws IOException {
         DaemonAddress endpoint = endpoint(name);
         try (var engine = new EngineClient(() -> new HttpConnection(endpoint), ApiVersion.NEWEST.toString());

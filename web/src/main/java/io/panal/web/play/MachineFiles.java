@@ -13,25 +13,32 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
 
-/// A machine's files as its root sees them. Paths are arguments of programs inside the machine.
+/// Lists, reads, writes and deletes files in a playground machine, as the machine's root user.
+///
+/// Paths are passed as arguments to programs inside the machine, and are never resolved on the host.
 public record MachineFiles(MachineShell shell, MachineName machine) {
-    /// The maximum size of a file.
+    /// The maximum size of an uploaded file: 1 GiB.
     public static final long FILE_BYTES_MAX = 1L << 30;
 
     private static final int LISTED_ENTRIES_MAX = 5000;
+    /// The shell script that checks the destination `$1`, and copies stdin to the temporary file `$2`.
     private static final String UPLOAD_SCRIPT = """
             if [ -e "$1" ] && [ ! -f "$1" ]; then echo "this is not a file" >&2; exit 1; fi
             mkdir -p "$(dirname "$1")" && cat >"$2"
             """;
 
-    /// @param entries directories first, then by name
+    /// The listing of a directory in a machine.
+    ///
+    /// @param entries the entries, with directories first and then sorted by name
     public record Directory(String path, List<Entry> entries) {
         public Directory {
             entries = List.copyOf(entries);
         }
     }
 
-    /// @param size in bytes
+    /// One file or subdirectory in a directory listing.
+    ///
+    /// @param size the size in bytes
     public record Entry(String name, boolean directory, long size, Instant modifiedAt) {}
 
     private CommandResult run(String script, InputStream input, String... paths) throws IOException {
@@ -40,7 +47,10 @@ public record MachineFiles(MachineShell shell, MachineName machine) {
         return shell.run(machine, command, input);
     }
 
-    /// @throws HttpRefusal 404 if there is neither a directory nor a file; reading a device or pipe might never end
+    /// Returns true for a directory, and false for a regular file.
+    ///
+    /// @throws HttpRefusal 404 for a missing path or any other file type, because reading a device or pipe might
+    ///     never end
     public boolean isDirectory(String path) throws IOException {
         CommandResult result = run("[ -d \"$1\" ] && exit 0; [ -f \"$1\" ] && exit 1; exit 2", emptyInput(), path);
         if (result.status() > 1) {
@@ -49,6 +59,7 @@ public record MachineFiles(MachineShell shell, MachineName machine) {
         return result.status() == 0;
     }
 
+    /// Lists a directory in the machine, up to 5,000 entries.
     public Directory list(String path) throws IOException {
         CommandResult result = run(
                 "find \"$1\" -mindepth 1 -maxdepth 1 -printf '%Y/%s/%T@/%f\\0' | head -z -n " + LISTED_ENTRIES_MAX,
@@ -66,6 +77,7 @@ public record MachineFiles(MachineShell shell, MachineName machine) {
         return new Directory(path, entries);
     }
 
+    /// Streams the content of a file in the machine to `target`.
     public void read(String path, OutputStream target) throws IOException {
         Process process = shell.start(machine, List.of("cat", "--", path));
         try {
@@ -76,15 +88,17 @@ public record MachineFiles(MachineShell shell, MachineName machine) {
         }
     }
 
-    /// Writes a file atomically, and creates missing parent directories.
+    /// Writes a file atomically through a temporary file, and creates missing parent directories.
     ///
-    /// @throws HttpRefusal 413 if it is too large, 507 if the machine's disk is full
+    /// @throws HttpRefusal 413 if the content is too large; 507 if the machine's disk is full; 409 for other write
+    ///     errors
     public void write(String path, InputStream content) throws IOException {
         String draft = "%s.%s.part".formatted(path, UUID.randomUUID());
         boolean isWritten = false;
         try {
             requireWriteSuccess(path, run(UPLOAD_SCRIPT, new SizeLimitedInput(content), path, draft));
-            // Only now, because the machine cannot distinguish an interrupted upload from a complete one.
+            // Rename in a second command, because the machine cannot distinguish an interrupted upload from a
+            // complete upload.
             requireWriteSuccess(path, run("mv -T -- \"$2\" \"$1\"", emptyInput(), path, draft));
             isWritten = true;
         } finally {
@@ -94,7 +108,7 @@ public record MachineFiles(MachineShell shell, MachineName machine) {
         }
     }
 
-    /// Do this even if the client has disconnected, which interrupts this thread.
+    /// Deletes the temporary file of a failed upload, even if the client's disconnect has interrupted this thread.
     private void deleteTemporaryFile(String draft) throws IOException {
         boolean wasInterrupted = Thread.interrupted();
         try {
@@ -115,6 +129,9 @@ public record MachineFiles(MachineShell shell, MachineName machine) {
         }
     }
 
+    /// Deletes a file, or a directory recursively.
+    ///
+    /// @throws HttpRefusal 409 with the error output of `rm`
     public void delete(String path) throws IOException {
         CommandResult result = run("rm -r -- \"$1\"", emptyInput(), path);
         if (result.status() != 0) {
@@ -126,7 +143,7 @@ public record MachineFiles(MachineShell shell, MachineName machine) {
         return InputStream.nullInputStream();
     }
 
-    /// Throws an exception if a file without a known length becomes too large.
+    /// An input stream that fails with HTTP 413 when an upload of unknown length exceeds the maximum file size.
     private static final class SizeLimitedInput extends FilterInputStream {
         private long remainingBytes = FILE_BYTES_MAX;
 

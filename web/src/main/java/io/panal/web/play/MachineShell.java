@@ -14,30 +14,35 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 
-/// Runs programs in a session's machines, as root.
+/// Runs commands as root in the machines of a playground session, without a terminal.
 public record MachineShell(EntryCommands commands) {
     private static final int COPY_BUFFER_BYTES = 64 << 10;
     private static final int CAPTURED_OUTPUT_BYTES_MAX = 1 << 20;
     private static final List<String> ENVIRONMENT = List.of("HOME=/root", "TERM=dumb");
 
-    /// How to enter a machine, see `Machines.execPrefix`.
+    /// Builds the host command that enters a machine; see `Machines.execPrefix`.
     @FunctionalInterface
     public interface EntryCommands {
+        /// Returns the host command prefix that runs a program in the machine. The caller appends the program
+        /// and arguments.
+        ///
+        /// @param terminal whether the program gets a terminal
+        /// @param environment the program's environment variables, as `NAME=value`
         List<String> entry(MachineName name, boolean terminal, List<String> environment) throws IOException;
     }
 
-    /// Runs a line in a shell.
+    /// Runs a command line with `/bin/sh` in a machine, and returns the exit status and output.
     public CommandResult run(MachineName name, String line) throws IOException {
         return run(name, List.of("/bin/sh", "-c", line), InputStream.nullInputStream());
     }
 
-    /// Runs a program and waits for its end; keeps the first megabyte of its output and of its errors.
+    /// Runs a program in a machine and waits for the exit. Captures the first MiB of stdout and of stderr.
     ///
-    /// @param input the input for the program; the caller closes it
+    /// @param input the program's stdin, which the caller closes
     public CommandResult run(MachineName name, List<String> command, InputStream input) throws IOException {
         Process process = start(name, command);
         try (var scope = Executors.newVirtualThreadPerTaskExecutor();
-                // Close this first, because the readers of its output wait for its end.
+                // Kill the process before closing the executor, whose readers block until the process exits.
                 Closeable _ = () -> killProcessTree(process)) {
             var output = scope.submit(() -> readTruncated(process.getInputStream()));
             var errors = scope.submit(() -> readTruncated(process.getErrorStream()));
@@ -51,8 +56,7 @@ public record MachineShell(EntryCommands commands) {
         }
     }
 
-    /// Kills a program and everything that it started, when nobody waits for it any more. The command that enters
-    /// the machine cannot pass on SIGKILL.
+    /// Kills an abandoned process and all descendants. The command that enters the machine cannot forward SIGKILL.
     private static void killProcessTree(Process process) {
         if (process.isAlive()) {
             process.descendants().forEach(ProcessHandle::destroyForcibly);
@@ -60,7 +64,9 @@ public record MachineShell(EntryCommands commands) {
         }
     }
 
-    /// Starts a program with the caller's streams.
+    /// Starts a program in a machine. The caller reads and writes the returned process's pipes.
+    ///
+    /// @throws HttpRefusal 400 if an argument contains a NUL character
     Process start(MachineName name, List<String> command) throws IOException {
         if (command.stream().anyMatch(word -> word.indexOf('\0') >= 0)) {
             throw new HttpRefusal(400, "a command must not contain null characters");

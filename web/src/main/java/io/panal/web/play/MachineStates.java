@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/// The state of a session's machines: what the kernel knows, and their faults.
+/// Reports the state and resource usage of a session's machines, from the kernel's state and the injected faults.
 final class MachineStates {
     private static final Logger LOG = System.getLogger(MachineStates.class.getName());
 
@@ -26,13 +26,15 @@ final class MachineStates {
     private final Supplier<SessionRecord> record;
     private final Map<String, CpuUsageMeter> meters = new ConcurrentHashMap<>();
 
-    /// @param record the session's current record
+    /// Creates the reporter for one session's machines.
+    ///
+    /// @param record a supplier of the session's current record, which lists the injected faults
     MachineStates(Machines machines, Supplier<SessionRecord> record) {
         this.machines = machines;
         this.record = record;
     }
 
-    /// The machines whose engines can answer.
+    /// Returns the machines that are running and not paused, so that the daemons can respond.
     List<MachineName> running() throws IOException {
         var running = new ArrayList<MachineName>();
         for (MachineName name : machines.names()) {
@@ -43,7 +45,7 @@ final class MachineStates {
         return running;
     }
 
-    /// The state as a [MachineView] field.
+    /// Returns the machine's state for a [MachineView]: `running`, `paused`, `stopped`, `making` or `failed`.
     private String state(MachineName name) throws IOException {
         if (hasFault(name, "pause")) {
             return "paused";
@@ -65,7 +67,9 @@ final class MachineStates {
                 .anyMatch(fault -> fault.kind().equals(kind));
     }
 
-    /// @param observation the engines' last answers
+    /// Returns the API representation of every machine.
+    ///
+    /// @param observation the roles and ports from the last poll of the daemons
     List<MachineView> views(Observation observation) throws IOException {
         var views = new ArrayList<MachineView>();
         for (MachineName name : machines.names()) {
@@ -85,7 +89,7 @@ final class MachineStates {
         return views;
     }
 
-    /// Empty if the machine has none.
+    /// Returns the machine's IP address; an empty string if none is recorded yet.
     private String address(MachineName name) {
         try {
             return machines.require(name).address().toString();
@@ -95,7 +99,7 @@ final class MachineStates {
         }
     }
 
-    /// The resources that running machines use, by name.
+    /// Measures the CPU and memory usage of the running machines, by machine name.
     Map<String, Load> loads() throws IOException {
         var loads = new TreeMap<String, Load>();
         for (MachineName name : machines.names()) {

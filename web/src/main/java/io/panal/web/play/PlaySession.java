@@ -28,10 +28,12 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
-/// One session with its machines and their faults.
+/// Controls one playground session: creates and removes the machines, injects faults, and tracks the lesson
+/// progress.
 public final class PlaySession {
     private static final Logger LOG = System.getLogger(PlaySession.class.getName());
 
+    /// The age after which the cached swarm roles and ports are polled again.
     private static final Duration CACHE_VALIDITY = Duration.ofSeconds(3);
 
     private final SessionStore sessions;
@@ -46,7 +48,9 @@ public final class PlaySession {
     private final ReentrantLock closeLock = new ReentrantLock();
     private volatile SessionRecord record;
 
-    /// @param onNetworkReady runs when the session's network exists
+    /// Opens a stored session.
+    ///
+    /// @param onNetworkReady a callback that runs when the session's network exists
     PlaySession(
             SessionStore sessions,
             SessionRecord record,
@@ -63,26 +67,33 @@ public final class PlaySession {
         this.states = new MachineStates(machines, this::record);
     }
 
+    /// Returns the secret key that identifies this session in URLs, and grants full access.
     public String key() {
         return record.key();
     }
 
+    /// Returns the session's current stored data.
     public SessionRecord record() {
         return record;
     }
 
+    /// Returns the registry of the open browser terminals in this session.
     public SessionTerminals terminals() {
         return terminals;
     }
 
+    /// Returns the client for the daemons in this session's machines.
     public MachineEngines engines() {
         return engines;
     }
 
+    /// Returns a runner for commands in this session's machines.
     public MachineShell shell() {
         return new MachineShell(machines::execPrefix);
     }
 
+    /// Looks up a machine of this session by name.
+    ///
     /// @throws HttpRefusal 404 if there is no such machine
     public MachineName machine(String name) throws IOException {
         return machines.names().stream()
@@ -91,24 +102,26 @@ public final class PlaySession {
                 .orElseThrow(() -> new HttpRefusal(404, "there is no machine \"%s\" in this session".formatted(name)));
     }
 
-    /// The command of this host that enters a machine. Append the program and its arguments.
+    /// Returns the host command prefix that enters a machine. The caller appends the program and arguments.
     ///
-    /// @param terminal whether the program gets a terminal, connected to the caller's own
+    /// @param terminal whether the program gets a terminal, connected to the caller's terminal
     public List<String> enterCommand(MachineName name, boolean terminal) throws IOException {
         return machines.execPrefix(name, terminal, List.of("HOME=/root", "TERM=xterm-256color", "LANG=C.UTF-8"));
     }
 
-    /// The command of this host that runs a program in a terminal in a machine.
+    /// Returns the full host command that runs a program with a terminal in a machine.
     public List<String> terminalCommand(MachineName name, List<String> program) throws IOException {
         var command = new ArrayList<>(enterCommand(name, true));
         command.addAll(program);
         return command;
     }
 
-    /// The machine and container of a task.
+    /// The machine on which a task runs, and the id of the task's container.
     public record TaskLocation(MachineName machine, String container) {}
 
-    /// @throws HttpRefusal 409 if the task has no running container
+    /// Finds the machine and container of a running task.
+    ///
+    /// @throws HttpRefusal 400 for a malformed id; 409 if the task has no running container
     public TaskLocation locateTask(String id) throws IOException {
         if (!id.matches("[a-z0-9]{1,25}")) {
             throw new HttpRefusal(400, "\"%s\" is not a task's id".formatted(id));
@@ -124,20 +137,21 @@ public final class PlaySession {
         return new TaskLocation(machine(node.text("Description.Hostname")), container);
     }
 
+    /// Returns a machine's IP address in the session's network.
     public String address(MachineName name) throws IOException {
         return machines.require(name).address().toString();
     }
 
-    /// A running manager of the session's swarm.
+    /// Returns a running manager of the session's swarm.
     ///
-    /// @throws HttpRefusal 409 if none answers
+    /// @throws HttpRefusal 409 if no manager responds
     public MachineName manager() throws IOException {
         return findManager(states.running())
                 .orElseThrow(() -> new HttpRefusal(409, "no manager of this session's swarm responds"));
     }
 
-    /// Engines that may know the session's swarm: those of running machines, except unplugged ones, whose
-    /// information may be old.
+    /// Returns the daemon addresses to try for the swarm's state: all running machines except the unplugged
+    /// machines, whose state may be stale.
     public List<DaemonAddress> managerCandidates() throws IOException {
         var addresses = new ArrayList<DaemonAddress>();
         for (MachineName name : states.running()) {
@@ -156,18 +170,19 @@ public final class PlaySession {
         return known.or(observer::manager);
     }
 
-    /// Asks the engines for the information in [#view].
+    /// Polls the daemons for the swarm roles and published ports that [#view] reports.
     public void refresh() throws IOException {
         observer.poll(states.running());
     }
 
-    /// Calls [#refresh], unless it was done a moment ago.
+    /// Calls [#refresh] if the last poll is more than three seconds old.
     public void refreshIfStale() throws IOException {
         if (observer.age().compareTo(CACHE_VALIDITY) > 0) {
             refresh();
         }
     }
 
+    /// Returns the session's API representation, with the swarm roles and ports from the last poll.
     public SessionView view() throws IOException {
         var now = record;
         return new SessionView(
@@ -186,14 +201,15 @@ public final class PlaySession {
                 now.student().map(Student::name).orElse(""));
     }
 
-    /// The resources that running machines use, by name.
+    /// Measures the CPU and memory usage of the running machines, by machine name.
     public Map<String, Load> loads() throws IOException {
         return states.loads();
     }
 
-    /// Creates everything in a template, in a separate thread.
+    /// Starts provisioning a template's machines and workloads in the background.
     ///
-    /// @throws HttpRefusal 409 if the session has machines, or is being changed
+    /// @throws HttpRefusal 409 if the session has machines or another operation is running; 507 if the host lacks
+    ///     memory
     public void setUp(SessionTemplate template) throws IOException {
         SessionTemplate validated = template.validate(limits.machines());
         if (!machines.names().isEmpty()) {
@@ -202,29 +218,32 @@ public final class PlaySession {
         startCreatingMachines(validated.machines().size(), () -> provision(validated), () -> startOver(validated));
     }
 
+    /// Provisions a template, and marks the session as unfinished on disk until provisioning succeeds.
     private void provision(SessionTemplate template) throws IOException {
         sessions.markSetupStarted(record, template);
         newProvisioner().provision(template);
         sessions.markSetupFinished(record);
     }
 
+    /// Recreates all machines from the template, and resets the lesson to the first step.
     private void startOver(SessionTemplate template) throws IOException {
         replaceMachines(template);
         updateLessonProgress(now -> now.map(lesson -> LessonProgress.startingAt(lesson.name(), 0)));
     }
 
-    /// Offers to try again if an earlier process failed to form this session, or ended in the middle of it.
+    /// Enables a retry if a previous server process failed or exited while provisioning this session.
     public void restoreFailedSetup() throws IOException {
         sessions.loadUnfinishedTemplate(record)
                 .ifPresent(requested ->
                         operations.restoreFailure("the server stopped before this session was ready", () -> startOver(requested)));
     }
 
-    /// Creates one machine in a separate thread.
+    /// Starts creating one machine in the background.
     ///
-    /// @param name empty for the next free one, such as `node1`
-    /// @param role empty for a machine outside of the swarm
-    /// @return its name
+    /// @param name the machine's name; empty for the next free name, such as `node1`
+    /// @param role the swarm role; empty for a machine outside the swarm
+    /// @return the machine's name
+    /// @throws HttpRefusal 409 if the session is full or busy, the name is taken, or a worker has no swarm to join
     public String addMachine(String name, String role) throws IOException {
         List<MachineName> existing = machines.names();
         if (existing.size() >= limits.machines()) {
@@ -261,9 +280,9 @@ public final class PlaySession {
         return machineName;
     }
 
-    /// Replaces all machines by those of a template, in a separate thread.
+    /// Starts replacing all machines with the machines of a template, in the background.
     ///
-    /// @param afterwards work to do in the new machines
+    /// @param afterwards an operation to run once the new machines are ready
     public void recreateFrom(SessionTemplate template, BackgroundOperation afterwards) throws IOException {
         SessionTemplate validated = template.validate(limits.machines());
         BackgroundOperation renewal = () -> {
@@ -288,14 +307,14 @@ public final class PlaySession {
         }
     }
 
-    /// Does the work that has failed again, in a separate thread. Machines that it had created are replaced.
+    /// Restarts the failed background operation. The machines from the failed attempt are replaced.
     ///
-    /// @throws HttpRefusal 409 unless the last work failed
+    /// @throws HttpRefusal 409 unless the last operation failed
     public void retry() throws HttpRefusal {
         operations.retry();
     }
 
-    /// Shows the current step to browsers.
+    /// Sets the current step of the background operation, which browsers display as progress.
     public void reportStep(SessionStep step) {
         operations.reportStep(step);
     }
@@ -308,6 +327,7 @@ public final class PlaySession {
                 .orElseThrow();
     }
 
+    /// Reserves memory for `count` machines, and starts the background operation that creates the machines.
     private void startCreatingMachines(int count, BackgroundOperation operation, BackgroundOperation retryOperation) throws IOException {
         HostMemory.reserve(count);
         try {
@@ -326,7 +346,7 @@ public final class PlaySession {
         }
     }
 
-    /// The network of its machines. It exists while there are machines.
+    /// Returns the subnet of the session's machines. The network exists only while the session has machines.
     public MachineSubnet subnet() throws MachineFailure {
         return SessionStore.subnet(record.number());
     }
@@ -351,15 +371,16 @@ public final class PlaySession {
         });
     }
 
-    /// Waits until no work is in progress.
+    /// Blocks until no background operation is running.
     ///
-    /// @param notes gets the progress
-    /// @throws IOException if the work failed
+    /// @param notes a callback for progress messages
+    /// @throws IOException if the operation failed
     public void await(Consumer<String> notes) throws IOException, InterruptedException {
         operations.await(notes);
     }
 
-    /// Removes a machine. Its node leaves the swarm first, if a manager answers.
+    /// Closes a machine's terminals and deletes the machine. The node is first removed from the swarm, if a
+    /// manager responds.
     public void removeMachine(String name) throws IOException {
         MachineName machine = machine(name);
         terminals.closeByPrefix(name + "/");
@@ -381,7 +402,9 @@ public final class PlaySession {
         updateRecord(now -> now.withFaults(name, List.of()));
     }
 
-    /// Causes a fault in a machine.
+    /// Injects a fault into the named machine, and stores the fault in the session's record.
+    ///
+    /// @throws HttpRefusal 400 for an invalid fault; 404 for an unknown machine
     public void injectFault(String name, FaultSetting requested) throws IOException {
         MachineName machine = machine(name);
         FaultSetting fault = requested.validate();
@@ -397,7 +420,9 @@ public final class PlaySession {
         updateRecord(now -> now.withFaults(name, faults));
     }
 
-    /// Undoes a fault.
+    /// Undoes an injected fault, and restarts a killed or stopped machine.
+    ///
+    /// @throws HttpRefusal 404 if the machine has no fault of this kind
     public void repairFault(String name, String kind) throws IOException {
         MachineName machine = machine(name);
         FaultSetting fault = record.faultsOf(name).stream()
@@ -416,7 +441,7 @@ public final class PlaySession {
         }
     }
 
-    /// Switches all machines off or on, in a separate thread.
+    /// Starts or stops all machines in the background, and clears the recorded faults.
     public void switchPower(boolean on) throws IOException {
         BackgroundOperation switching = () -> {
             for (MachineName name : on ? machines.names() : machines.names().reversed()) {
@@ -434,21 +459,22 @@ public final class PlaySession {
         sessions.markSetupFinished(record);
     }
 
-    /// Changes the session's record.
+    /// Applies a change to the session's record under the lock, and saves the record to disk.
     public synchronized void updateRecord(UnaryOperator<SessionRecord> change) throws IOException {
         SessionRecord next = change.apply(record);
         sessions.save(next);
         record = next;
     }
 
-    /// Allows the teacher to open the terminals, or withdraws this.
+    /// Grants or revokes the teacher's access to this session's terminals.
     public void inviteTeacher(boolean isInvited) throws IOException {
         updateRecord(before -> before.withTeacherInvited(isInvited));
     }
 
-    /// Shows another step of a lesson.
+    /// Stores a lesson's step as the session's current step.
     ///
-    /// @return whether these machines have not begun it yet, so its scripts must be started
+    /// @return whether the machines are ready and the step has not begun there yet, so that the caller must start
+    ///     the step's scripts
     public synchronized boolean selectLessonStep(String lesson, int step) throws IOException {
         LessonProgress before = record.lesson()
                 .filter(progress -> progress.name().equals(lesson))
@@ -459,16 +485,17 @@ public final class PlaySession {
         return isNew;
     }
 
-    /// Changes the session's progress in its lesson.
+    /// Applies a change to the session's lesson progress, and saves the record.
     public void updateLessonProgress(UnaryOperator<Optional<LessonProgress>> change) throws IOException {
         updateRecord(now -> now.withLesson(change.apply(now.lesson())));
     }
 
+    /// Moves the session's expiry to one full lifetime after `now`.
     public void extend(Instant now) throws IOException {
         updateRecord(before -> before.withExpiry(now.plus(limits.lifetime())));
     }
 
-    /// A template that creates another session like this one.
+    /// Returns a template that recreates this session's machines, roles, networks and services.
     public SessionTemplate exportTemplate(String name, Map<String, String> title) throws IOException {
         var members = new ArrayList<SessionTemplate.Member>();
         observer.poll(states.running());
@@ -481,7 +508,8 @@ public final class PlaySession {
                 : new SessionTemplate(name, title, members, List.of(), List.of(), Map.of(), List.of());
     }
 
-    /// Removes all machines and the record. Work in progress fails without them, and this waits for its end.
+    /// Deletes all machines and the session's record; idempotent. A running operation fails without the machines,
+    /// and this method waits for that failure.
     void close() throws IOException {
         try (var _ = HeldLock.lock(closeLock)) {
             if (sessions.exists(record)) {
@@ -500,12 +528,12 @@ public final class PlaySession {
         deleteRecord();
     }
 
-    /// Nobody may be writing the record at this time.
+    /// Deletes the stored session, under the lock that excludes concurrent writes of the record.
     private synchronized void deleteRecord() throws IOException {
         sessions.remove(record);
     }
 
-    /// Removes all machines. They need not leave their swarm, because all of it is removed.
+    /// Kills and deletes all machines. The nodes need not leave the swarm, because the whole swarm is removed.
     private void removeAllMachines() throws IOException {
         for (MachineName name : states.running()) {
             runIgnoringStoppedMachine(name, () -> machines.kill(name, (_, _) -> {}));
@@ -518,7 +546,8 @@ public final class PlaySession {
         observer.poll(List.of());
     }
 
-    /// Other processes may stop or remove a machine at the same time.
+    /// Runs an operation on a machine, and ignores a failure if the machine is no longer running. Other processes
+    /// may stop or remove the machine concurrently.
     private void runIgnoringStoppedMachine(MachineName name, BackgroundOperation operation) throws IOException {
         try {
             operation.run();

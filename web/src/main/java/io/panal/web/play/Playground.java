@@ -24,14 +24,15 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
 
-/// All sessions of this host, including those that other processes create.
+/// Creates, finds and closes the playground sessions of this host, including the sessions that other processes
+/// create.
 public final class Playground {
-    /// The default directory for sessions.
+    /// The default data directory for the playground's sessions and templates.
     public static final Path DIRECTORY = Path.of("/var/lib/panal-play");
 
-    /// Where `setup/host.sh` puts the programs that lessons use.
+    /// The directory in which `setup/host.sh` installs the programs that lessons use.
     private static final Path TOOLS = Path.of("/var/cache/panal/machine-tools");
-    /// Enough for a daemon with two hundred small containers.
+    /// Limits the processes of one machine. The limit suffices for a daemon with two hundred small containers.
     private static final int MACHINE_PROCESSES_MAX = 4096;
 
     private static final int SESSION_NAME_LENGTH_MAX = 200;
@@ -46,8 +47,10 @@ public final class Playground {
     private final Map<String, PlaySession> openSessionsByKey = new TreeMap<>();
     private volatile Consumer<MachineSubnet> onNetworkReady = _ -> {};
 
-    /// @param directory the directory for its sessions and templates
-    /// @param home      the program's directory, which machines run
+    /// Creates a playground on a data directory, without accessing the disk.
+    ///
+    /// @param directory the directory for sessions and templates
+    /// @param home the installation directory of the program that the machines run
     public Playground(Path directory, Path home, SessionLimits limits, InstantSource clock) {
         this.directory = directory;
         this.home = home;
@@ -57,22 +60,24 @@ public final class Playground {
         this.clock = clock;
     }
 
-    /// The directory for sessions, templates and other data. It is created if necessary, readable only by root.
+    /// Returns the playground's data directory, and creates the directory if necessary, accessible only to root.
     public Path directory() throws IOException {
         return Files.createDirectories(
                 directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     }
 
+    /// Returns the resource and time limits that apply to each session.
     public SessionLimits limits() {
         return limits;
     }
 
+    /// Returns the store of built-in and custom session templates.
     public Templates templates() {
         return templates;
     }
 
-    /// Provides images to all sessions, existing and future ones. Those that other processes create need
-    /// another call.
+    /// Makes the registry mirror serve all existing and future sessions. Sessions that other processes create
+    /// later need another call.
     public void attachMirror(RegistryMirror mirror) throws IOException {
         onNetworkReady = mirror::serve;
         for (PlaySession session : all()) {
@@ -80,7 +85,7 @@ public final class Playground {
         }
     }
 
-    /// The oldest session comes first.
+    /// Returns all sessions that are stored on disk, oldest first, and evicts deleted sessions from the cache.
     public List<PlaySession> all() throws IOException {
         var all = new ArrayList<PlaySession>();
         synchronized (openSessionsByKey) {
@@ -109,6 +114,8 @@ public final class Playground {
         return session;
     }
 
+    /// Returns the session with this secret key.
+    ///
     /// @throws HttpRefusal 404 if there is none
     public PlaySession session(String key) throws IOException {
         synchronized (openSessionsByKey) {
@@ -125,12 +132,15 @@ public final class Playground {
 
     /// Creates a teacher's session without machines.
     ///
-    /// @param name empty for a name with its number
+    /// @param name the session's name; empty for `session N`
     public PlaySession add(String name) throws IOException {
         return add(name, Optional.empty());
     }
 
-    /// Adds a session for a student, if one is given.
+    /// Creates a session without machines.
+    ///
+    /// @param student the owner; empty for a teacher's session
+    /// @throws HttpRefusal 400 for an invalid name; 507 if the host has no free memory or subnet
     public PlaySession add(String name, Optional<Student> student) throws IOException {
         if (name.length() > SESSION_NAME_LENGTH_MAX || name.chars().anyMatch(Character::isISOControl)) {
             throw new HttpRefusal(
@@ -150,8 +160,8 @@ public final class Playground {
         }
     }
 
-    /// Removes a session and its machines, even if the caller is interrupted. Does nothing if the session has
-    /// already been closed.
+    /// Deletes a session with all machines; idempotent. The deletion runs on a separate thread, and continues even
+    /// if the caller is interrupted.
     public void close(PlaySession session) throws IOException {
         var closing = new FutureTask<Boolean>(() -> closeAndEvict(session));
         Thread.ofVirtual().name("close " + session.record().number()).start(closing);
@@ -174,11 +184,12 @@ public final class Playground {
         }
     }
 
+    /// Moves the session's expiry to one full lifetime from now.
     public void extend(PlaySession session) throws IOException {
         session.extend(clock.instant());
     }
 
-    /// Closes the sessions whose time has ended.
+    /// Closes all expired sessions. A failure to close one session is logged, and does not stop the others.
     public void closeExpired() throws IOException {
         Instant now = clock.instant();
         for (PlaySession session : all()) {

@@ -19,9 +19,10 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 
-/// A mirror of the public registry for all sessions. Each session reaches it at its own network's gateway.
+/// A pull-through cache of the public registry, shared by all playground sessions. Each session reaches the mirror
+/// at the gateway of the session's network.
 public final class RegistryMirror implements Closeable {
-    /// The port that machines use, see `docs/reference/machines.md`.
+    /// The port on which machines reach the mirror; see `docs/reference/machines.md`.
     static final int PORT = 5000;
 
     private static final Logger LOG = System.getLogger(RegistryMirror.class.getName());
@@ -31,8 +32,10 @@ public final class RegistryMirror implements Closeable {
     private final Set<MachineSubnet> servedSubnets = new HashSet<>();
     private final Set<MachineSubnet> warnedSubnets = new HashSet<>();
 
-    /// @param directory the directory for its content
-    /// @param cache     for images built from Debian's packages, shared with the lab
+    /// Creates the mirror's registry server, initially on loopback only.
+    ///
+    /// @param directory the directory for the cached registry content
+    /// @param cache the cache for images built from Debian's packages, shared with the lab
     public RegistryMirror(Path directory, Path cache) throws IOException {
         // Sessions must not push: all others would run their images. Only the mirror's own client gets permits.
         this.server = RegistryServer.startRestricted(
@@ -43,7 +46,8 @@ public final class RegistryMirror implements Closeable {
         client.setOwnRegistry((_, push) -> Optional.of(server.permit(push)));
     }
 
-    /// Serves a network if its bridge exists.
+    /// Listens on the gateway address of a session's subnet, if the bridge exists. Idempotent; a failure is logged
+    /// once.
     synchronized void serve(MachineSubnet subnet) {
         // If a network was removed and created again, the old socket still works, because the address is the same.
         if (servedSubnets.contains(subnet)) {

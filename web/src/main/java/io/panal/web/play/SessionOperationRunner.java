@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// A session's work in a separate thread, one task at a time.
+/// Runs a playground session's background operations one at a time, and tracks progress, failure and retry.
 final class SessionOperationRunner {
     private static final Logger LOG = System.getLogger(SessionOperationRunner.class.getName());
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
@@ -17,12 +17,12 @@ final class SessionOperationRunner {
     private volatile String state = "";
     private volatile String statusMessage = "";
     private volatile Optional<SessionStep> step = Optional.empty();
-    /// What to do instead of the last work, if that failed.
+    /// The operation that retries the last operation; present only after a failure.
     private volatile Optional<BackgroundOperation> retry = Optional.empty();
-    /// The current or last work.
+    /// The thread of the current or most recent operation.
     private Thread worker = Thread.ofVirtual().unstarted(() -> {});
 
-    /// `making`, `closing`, or empty without work.
+    /// Returns `making` while an operation runs, `closing` after [#close], and otherwise an empty string.
     String state() {
         return state;
     }
@@ -31,12 +31,12 @@ final class SessionOperationRunner {
         return state.equals(CLOSING);
     }
 
-    /// The current step, or why the work failed.
+    /// Returns the current step in English, or the error of the failed operation; otherwise an empty string.
     String statusMessage() {
         return statusMessage;
     }
 
-    /// Empty before the first step, and without work.
+    /// Returns the running operation's current step; empty before the first step, and while idle.
     Optional<SessionStep> step() {
         return step;
     }
@@ -46,26 +46,30 @@ final class SessionOperationRunner {
         statusMessage = next.text();
     }
 
-    /// Whether the last work failed, and may be tried again.
+    /// Returns whether the last operation failed and can be retried now.
     boolean canRetry() {
         return state.isEmpty() && retry.isPresent();
     }
 
-    /// @throws HttpRefusal 409 unless the last work failed
+    /// Starts the retry of the failed operation in the background.
+    ///
+    /// @throws HttpRefusal 409 unless the last operation failed
     synchronized void retry() throws HttpRefusal {
         BackgroundOperation retryOperation = retry.orElseThrow(
                 () -> new HttpRefusal(409, "there is nothing to try again: no work of this session has failed"));
         start(retryOperation, retryOperation);
     }
 
-    /// Reports work of an earlier process that has not succeeded.
+    /// Records an unsuccessful operation of a previous server process, so that the user can retry.
     synchronized void restoreFailure(String reason, BackgroundOperation retryOperation) {
         statusMessage = reason;
         retry = Optional.of(retryOperation);
     }
 
-    /// @param retryOperation does the same after the errand has failed at any point
-    /// @throws HttpRefusal 409 if other work is in progress
+    /// Starts an operation on a new virtual thread.
+    ///
+    /// @param retryOperation an operation that achieves the same result after a failure at any point
+    /// @throws HttpRefusal 409 if another operation is running
     synchronized void start(BackgroundOperation operation, BackgroundOperation retryOperation) throws HttpRefusal {
         if (!state.isEmpty()) {
             throw new HttpRefusal(409, "this session is being changed: %s".formatted(statusMessage));
@@ -89,7 +93,7 @@ final class SessionOperationRunner {
         }
     }
 
-    /// A closing session stays closing.
+    /// Clears the current step and returns to the idle state, unless the session is closing.
     private synchronized void onOperationEnd() {
         step = Optional.empty();
         if (!isClosing()) {
@@ -97,18 +101,18 @@ final class SessionOperationRunner {
         }
     }
 
-    /// Starts no new work from now on.
+    /// Marks the session as closing, which rejects all further operations.
     ///
-    /// @return the thread of the current work, if any
+    /// @return the thread of the current or last operation, for the caller to join
     synchronized Thread close() {
         state = CLOSING;
         return worker;
     }
 
-    /// Waits until no work is in progress.
+    /// Blocks until no operation is running.
     ///
-    /// @param notes gets the progress
-    /// @throws IOException if the work failed
+    /// @param notes a callback for each new progress message
+    /// @throws IOException if the operation failed
     void await(Consumer<String> notes) throws IOException, InterruptedException {
         String lastMessage = "";
         while (!state.isEmpty()) {

@@ -23,7 +23,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 
-/// Creates machines, and what runs in them, from a template. Each machine joins the swarm as soon as it is ready.
+/// Creates a playground session's machines, swarm and workloads from a template. Each machine joins the swarm as
+/// soon as the machine is ready.
 final class SessionProvisioner {
     private final Machines machines;
     private final MachineSubnet subnet;
@@ -31,18 +32,20 @@ final class SessionProvisioner {
     private final ProgressListener listener;
     private final MachineEngines engines;
     private final SwarmEnrollment enrolment;
+    /// Releases the joining machines when the swarm exists or can no longer be created.
     private final CountDownLatch swarmInitDone = new CountDownLatch(1);
     private final AtomicReference<Optional<SwarmEnrollment.JoinInfo>> invitation = new AtomicReference<>(Optional.empty());
     private final Queue<String> failures = new ConcurrentLinkedQueue<>();
 
-    /// Gets the progress.
+    /// Receives the progress of provisioning, and signals cancellation.
     interface ProgressListener {
+        /// Reports that a provisioning step has begun.
         void onStep(SessionStep step);
 
-        /// The machines' network exists now. May be called more than once.
+        /// Reports that the machines' network exists. May be called more than once.
         void onNetworkReady();
 
-        /// False once the session is being closed.
+        /// Returns whether provisioning should continue; false once the session is being closed.
         boolean shouldContinue();
     }
 
@@ -55,9 +58,9 @@ final class SessionProvisioner {
         this.enrolment = new SwarmEnrollment(engines);
     }
 
-    /// Creates machines, and joins those with a role to the swarm.
+    /// Waits in the host's start queue, creates machines, and joins each machine with a role to the swarm.
     ///
-    /// @param manager a manager of an existing swarm; without one, the first new manager creates a swarm
+    /// @param manager a manager of an existing swarm; if empty, the first new manager initializes a swarm
     void addMachines(List<SessionTemplate.Member> members, Optional<MachineName> manager) throws IOException {
         StartQueue.HOST.run(
                 () -> createAndJoin(members, manager),
@@ -96,7 +99,7 @@ final class SessionProvisioner {
                     }
                 });
             } finally {
-                // The others wait for the swarm as long as its first manager may still come, and no longer.
+                // Release the machines that wait to join, even if the first manager has failed.
                 swarmInitDone.countDown();
             }
         }
@@ -105,6 +108,7 @@ final class SessionProvisioner {
         }
     }
 
+    /// Reports a machine's creation step, and interrupts the wait for the machine if the session is being closed.
     /// Runs on the thread that creates the machine.
     private void onMachineStep(MachineName name, String step) {
         boolean isWaiting = step.startsWith(Machines.WAITING);
@@ -147,7 +151,8 @@ final class SessionProvisioner {
         }
     }
 
-    /// Creates everything in a template, in a session without machines.
+    /// Creates a template's machines, swarm and workloads in an empty session, and waits until the template's
+    /// checks pass.
     void provision(SessionTemplate template) throws IOException {
         addMachines(template.machines(), Optional.empty());
         Optional<MachineName> manager = firstManagerOf(template);
@@ -181,6 +186,7 @@ final class SessionProvisioner {
         return Optional.empty();
     }
 
+    /// Sets the template's node labels, pulls the images, and creates the networks, services and stacks.
     private void populateSwarm(SessionTemplate template, MachineName manager) throws IOException {
         for (SessionTemplate.Member member : template.machines()) {
             var name = MachineName.of(member.name());
@@ -219,6 +225,7 @@ final class SessionProvisioner {
         }
     }
 
+    /// Repeats a shell command in a machine until the command succeeds, for at most a minute.
     private void awaitCheck(MachineName name, String check) throws IOException {
         long deadline = System.nanoTime() + MachineEngines.LONG_TIMEOUT.toNanos();
         CommandResult result = new MachineShell(machines::execPrefix).run(name, check);

@@ -6,13 +6,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// A session's stored data, beside its machines.
+/// The persistent data of a playground session, apart from the machines.
 ///
-/// @param key     whoever knows it may do everything in the session
-/// @param number  part of its directory's name and its network's address
-/// @param faults  by machine, in the order in which they were caused
-/// @param invited whether the teacher may open its terminals
-/// @param student empty for a teacher's session, and for one of version 0.1.0
+/// @param key the secret that grants full access to the session
+/// @param number the number that determines the session's directory and subnet
+/// @param faults the active faults by machine name, in order of injection
+/// @param invited whether the teacher may open the session's terminals
+/// @param student the owner; empty for a teacher's session, and for a session of version 0.1.0
 public record SessionRecord(
         String key,
         int number,

@@ -30,29 +30,32 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import tools.jackson.core.JacksonException;
 
-/// The records of all sessions, each in its own directory. All processes share them.
+/// Stores the records of playground sessions on disk, in one directory per session. All processes on the host
+/// share the store.
 public final class SessionStore {
     private static final Logger LOG = System.getLogger(SessionStore.class.getName());
     private static final String RECORD_FILE = "session.json";
-    /// The template of a session that is not formed yet.
+    /// The name of the file that holds a session's template until provisioning has succeeded.
     private static final String UNFINISHED_TEMPLATE_FILE = "unfinished.json";
-    /// The storage of its machines. It exists while there are machines.
+    /// The name of a session's subdirectory for machine storage, which exists only while the session has machines.
     static final String MACHINES_DIRECTORY = "host";
 
     private static final SecureRandom RANDOM = new SecureRandom();
     private static final int KEY_BYTES = 16;
-    /// Session 1 uses 192.168.111.0/24.
+    /// The offset from a session's number to the third octet of the subnet: session 1 uses 192.168.111.0/24.
     private static final int SUBNET_OCTET_OFFSET = 110;
     private static final int SESSIONS_MAX = 139;
 
     private final Path directory;
 
-    /// @param directory created with the first session
+    /// Creates a store without accessing the disk.
+    ///
+    /// @param directory the store's directory, which is created with the first session
     public SessionStore(Path directory) {
         this.directory = directory;
     }
 
-    /// All sessions, the oldest first.
+    /// Loads the records of all sessions, oldest first. Corrupt records are logged and skipped.
     public List<SessionRecord> all() throws IOException {
         var found = new ArrayList<SessionRecord>();
         for (int number : numbers()) {
@@ -93,12 +96,13 @@ public final class SessionStore {
         }
     }
 
-    /// The directory with a session's files and machines.
+    /// Returns the directory with the record and machines of the session with this number.
     Path folder(int number) {
         return directory.resolve(Integer.toString(number));
     }
 
-    /// Creates a session on a network that nothing on this host uses.
+    /// Creates and saves a session with a random key and a subnet that nothing on this host uses, under a file
+    /// lock.
     SessionRecord add(String name, Optional<Student> student, Instant now, Instant end) throws IOException {
         Files.createDirectories(
                 directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
@@ -125,12 +129,15 @@ public final class SessionStore {
         });
     }
 
-    /// Whether a session uses this number. Directories that an interrupted creation or removal left do not count.
+    /// Returns whether a session uses this number. A directory without record and machines, left by an interrupted
+    /// creation or removal, does not count.
     private boolean isTaken(int number) {
         return Files.exists(folder(number).resolve(RECORD_FILE))
                 || Files.exists(folder(number).resolve(MACHINES_DIRECTORY));
     }
 
+    /// Writes a session's record to disk.
+    ///
     /// @throws HttpRefusal 404 if this or another process has removed the session
     void save(SessionRecord session) throws IOException {
         write(folder(session.number()).resolve(RECORD_FILE), session);
@@ -144,7 +151,8 @@ public final class SessionStore {
         }
     }
 
-    /// Notes what a session is to become, until [#markSetupFinished].
+    /// Saves the template that a session is being provisioned from, until [#markSetupFinished], so that a later
+    /// process can retry.
     void markSetupStarted(SessionRecord session, SessionTemplate template) throws IOException {
         write(folder(session.number()).resolve(UNFINISHED_TEMPLATE_FILE), template);
     }
@@ -153,6 +161,7 @@ public final class SessionStore {
         Files.deleteIfExists(folder(session.number()).resolve(UNFINISHED_TEMPLATE_FILE));
     }
 
+    /// Returns the template of a setup that was started but has not succeeded; empty if there is none.
     Optional<SessionTemplate> loadUnfinishedTemplate(SessionRecord session) throws IOException {
         return read(folder(session.number()).resolve(UNFINISHED_TEMPLATE_FILE), SessionTemplate.class);
     }
@@ -163,7 +172,7 @@ public final class SessionStore {
                 .isPresent();
     }
 
-    /// Deletes a session that has no machines any more.
+    /// Deletes a session's record and directory. The machines must already be removed.
     void remove(SessionRecord session) throws IOException {
         Path folder = folder(session.number());
         // Delete the record last: while it exists, an interrupted removal is found and repeated.

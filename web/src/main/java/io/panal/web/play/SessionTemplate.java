@@ -9,14 +9,15 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The content of a session, as defined in a YAML file.
+/// The machines and workloads with which a playground session starts, as defined in a YAML file.
 ///
-/// @param name     lower-case letters, digits and hyphens
-/// @param title    by language, `en` and `es`
-/// @param networks created before the services, in the Engine API's format
-/// @param services the services, in the Engine API's format
-/// @param stacks   compose files by the stack's name
-/// @param checks   commands in the first machine that succeed when the session is ready
+/// @param name the template's id, of lower-case letters, digits and hyphens
+/// @param title the display title by language, `en` and `es`
+/// @param networks the networks to create before the services, in the Engine API's format
+/// @param services the service specs, in the Engine API's format
+/// @param stacks the compose files, by stack name
+/// @param checks the commands that succeed once the session is ready, run in the first manager or else the first
+///     machine
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 public record SessionTemplate(
         String name,
@@ -26,7 +27,7 @@ public record SessionTemplate(
         List<Map<String, Object>> services,
         Map<String, String> stacks,
         List<String> checks) {
-    /// Missing fields are empty.
+    /// Replaces the collections that are missing in the YAML file with empty collections.
     public SessionTemplate {
         title = title == null ? Map.of() : Map.copyOf(title);
         machines = machines == null ? List.of() : List.copyOf(machines);
@@ -36,15 +37,15 @@ public record SessionTemplate(
         checks = checks == null ? List.of() : List.copyOf(checks);
     }
 
-    /// One machine.
+    /// The definition of one machine in a session template.
     ///
-    /// @param role   `manager`, `worker`, or empty to stay outside of the swarm
-    /// @param labels the labels of its node
+    /// @param role the swarm role, `manager` or `worker`; empty to stay outside the swarm
+    /// @param labels the node's labels
     /// @param images the images to pull
-    /// @param run    commands to run in order when the swarm is ready
+    /// @param run the commands to run in order once the swarm is ready
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
     public record Member(String name, String role, Map<String, String> labels, List<String> images, List<String> run) {
-        /// Missing fields are empty.
+        /// Replaces the optional fields that are missing in the YAML file with empty values.
         public Member {
             role = role == null ? "" : role;
             labels = labels == null ? Map.of() : Map.copyOf(labels);
@@ -52,6 +53,7 @@ public record SessionTemplate(
             run = run == null ? List.of() : List.copyOf(run);
         }
 
+        /// Creates a machine definition without labels, images or commands.
         static Member plain(String name, String role) {
             return new Member(name, role, Map.of(), List.of(), List.of());
         }
@@ -61,8 +63,10 @@ public record SessionTemplate(
         return machines.stream().filter(machine -> machine.role().equals("manager")).count();
     }
 
-    /// @param maxMachines maximum number of machines in a session
-    /// @throws HttpRefusal 400 with the error
+    /// Validates the names, roles and number of machines, and returns this template.
+    ///
+    /// @param maxMachines the maximum number of machines in a session
+    /// @throws HttpRefusal 400 with the first error
     SessionTemplate validate(int maxMachines) throws HttpRefusal {
         require(
                 isName(name),

@@ -4,13 +4,13 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/// A session in the API's format.
+/// A playground session as returned by the HTTP API.
 ///
-/// @param state `ready`, `making` or `closing`
-/// @param limit maximum number of machines
-/// @param note  the current step in English, or why the work failed; otherwise empty
-/// @param canRetry whether the work that failed can be tried again
-/// @param student the name of the student who created it; empty for a teacher
+/// @param state the state: `ready`, `making` or `closing`
+/// @param limit the maximum number of machines
+/// @param note the current step in English, or the error of the failed operation; otherwise empty
+/// @param canRetry whether the failed operation can be retried
+/// @param student the name of the student who created the session; empty for a teacher
 public record SessionView(
         String key,
         String name,
@@ -29,11 +29,11 @@ public record SessionView(
         machines = List.copyOf(machines);
     }
 
-    /// One machine.
+    /// A session's machine as returned by the HTTP API.
     ///
-    /// @param state `making`, `running`, `stopped`, `paused` or `failed`
-    /// @param role  `manager`, `worker`, or empty outside of a swarm
-    /// @param ports published by its own containers or by the swarm's services
+    /// @param state the state: `making`, `running`, `stopped`, `paused` or `failed`
+    /// @param role the swarm role, `manager` or `worker`; empty outside a swarm
+    /// @param ports the ports published by the machine's containers or by the swarm's services
     public record MachineView(
             String name,
             String address,
@@ -49,9 +49,9 @@ public record SessionView(
         }
     }
 
-    /// The resources that a machine uses.
+    /// The CPU and memory usage of a machine.
     ///
-    /// @param cpu    cores, on average since the last measurement
-    /// @param memory bytes
+    /// @param cpu the average number of cores used since the last measurement
+    /// @param memory the used memory in bytes
     public record Load(double cpu, long memory) {}
 }

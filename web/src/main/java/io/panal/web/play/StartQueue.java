@@ -8,28 +8,33 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 
-/// Lets sessions start their machines in the order in which they asked. A daemon's start takes seconds of processor
-/// time, so if a whole class started at once, no machine would answer in time.
+/// Limits how many sessions start machines concurrently, in FIFO order.
+///
+/// Starting a daemon takes seconds of CPU time, so if a whole class started at once, no machine would respond in
+/// time.
 final class StartQueue {
-    /// The queue of this host.
+    /// The queue that all sessions of this process share, which admits one session per two CPUs.
     static final StartQueue HOST =
             new StartQueue(Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
 
     private static final long POLL_MILLIS = 200;
 
     private final int maxConcurrent;
-    /// The sessions that start their machines, then those that wait.
+    /// One token per session in arrival order: first the sessions that are starting machines, then the waiting
+    /// sessions.
     private final List<Object> tickets = new ArrayList<>();
 
-    /// @param maxConcurrent how many sessions may start machines at the same time
+    /// Creates an empty queue.
+    ///
+    /// @param maxConcurrent the number of sessions that may start machines at the same time
     StartQueue(int maxConcurrent) {
         this.maxConcurrent = maxConcurrent;
     }
 
-    /// Does the work when its turn has come.
+    /// Waits for a free slot in the queue, and then runs the operation on the calling thread.
     ///
-    /// @param onPosition gets the position among those who wait, from 1
-    /// @throws IOException also if the work is no longer wanted before its turn
+    /// @param onPosition a callback for the position among the waiting sessions, from 1
+    /// @throws IOException if the operation fails, or `isNeeded` becomes false during the wait
     void run(BackgroundOperation operation, IntConsumer onPosition, BooleanSupplier isNeeded) throws IOException {
         Object ticket = new Object();
         try {

@@ -2,14 +2,16 @@ package io.panal.web.play;
 
 import io.panal.http.HttpRefusal;
 
-/// Who has created a session with the students' link. Both parts are the student's own claim.
+/// The creator of a session through the students' link. Both fields are unverified claims of the client.
 ///
-/// @param id   chosen at random by the browser; an address would be the same for a whole class behind one router
-/// @param name the name for the teacher
+/// @param id a random id from the browser; an IP address would be the same for a whole class behind one router
+/// @param name the name shown to the teacher
 public record Student(String id, String name) {
     private static final int FIELD_LENGTH_MAX = 80;
 
-    /// @throws HttpRefusal 400 unless both are one short line
+    /// Validates a student's id and name from a request, and strips whitespace from the name.
+    ///
+    /// @throws HttpRefusal 400 unless each value is one line of 1 to 80 characters
     public static Student of(String id, String name) throws HttpRefusal {
         if (!isShortSingleLine(name.strip())) {
             throw new HttpRefusal(400, "a student's name must have 1 to %d characters, in one line".formatted(FIELD_LENGTH_MAX));

@@ -15,30 +15,30 @@ import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// Joins machines to a swarm.
+/// Initializes a swarm on playground machines, and joins, labels and removes the machines' nodes.
 final class SwarmEnrollment {
     private static final String LISTEN_ADDRESS = "0.0.0.0:2377";
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
     private static final int JOIN_ATTEMPTS_MAX = 5;
 
     private final MachineEngines engines;
-    /// Managers join one after the other, because each join changes the swarm's quorum.
+    /// Serializes the joins of managers, because each join changes the swarm's quorum.
     private final ReentrantLock managerJoinLock = new ReentrantLock(true);
 
     SwarmEnrollment(MachineEngines engines) {
         this.engines = engines;
     }
 
-    /// What a machine needs to join.
+    /// The address and tokens that a machine needs to join the swarm.
     ///
-    /// @param address the address of a manager
+    /// @param address a manager's `host:port`
     record JoinInfo(String address, String managerToken, String workerToken) {
         String token(String role) {
             return role.equals("manager") ? managerToken : workerToken;
         }
     }
 
-    /// Creates a swarm with one machine.
+    /// Initializes a new swarm on the machine, and returns the address and tokens for joining.
     JoinInfo initSwarm(Machine machine) throws IOException {
         var request =
                 Map.of("ListenAddr", LISTEN_ADDRESS, "AdvertiseAddr", machine.address().toString());
@@ -46,7 +46,7 @@ final class SwarmEnrollment {
         return fetchJoinInfo(machine);
     }
 
-    /// Gets the join data from a manager.
+    /// Fetches the join tokens from a manager, and adds the manager's address.
     JoinInfo fetchJoinInfo(Machine manager) throws IOException {
         JsonObject swarm =
                 engines.call(manager.name(), MachineEngines.LONG_TIMEOUT, engine -> engine.get(Operation.SWARM_INSPECT));
@@ -54,7 +54,9 @@ final class SwarmEnrollment {
                 manager.address() + ":2377", swarm.text("JoinTokens.Manager"), swarm.text("JoinTokens.Worker"));
     }
 
-    /// @param role `manager` or `worker`
+    /// Joins a machine to the swarm, retrying rejected attempts with backoff.
+    ///
+    /// @param role the node's role, `manager` or `worker`
     void join(Machine machine, String role, JoinInfo invitation) throws IOException {
         if (role.equals("manager")) {
             try (var _ = HeldLock.lock(managerJoinLock)) {
@@ -93,7 +95,8 @@ final class SwarmEnrollment {
         }
     }
 
-    /// Waits until a joining node has finished.
+    /// Waits up to a minute while the machine's join is pending, and returns whether the machine is now in the
+    /// swarm.
     private boolean awaitJoinResult(MachineName machine) throws IOException {
         long deadline = System.nanoTime() + MachineEngines.LONG_TIMEOUT.toNanos();
         String state = localNodeState(machine);
@@ -111,7 +114,7 @@ final class SwarmEnrollment {
                 engine -> engine.get(Operation.SYSTEM_INFO).text("Swarm.LocalNodeState"));
     }
 
-    /// Sets the labels of a machine's node.
+    /// Replaces the labels of a machine's swarm node, through a manager.
     void setNodeLabels(MachineName manager, MachineName machine, Map<String, String> labels) throws IOException {
         engines.call(manager, MachineEngines.LONG_TIMEOUT, engine -> {
             JsonObject node = findNode(engine.list(Operation.NODE_LIST), machine);
@@ -123,7 +126,9 @@ final class SwarmEnrollment {
         });
     }
 
-    /// Waits until a manager reports this number of nodes as ready.
+    /// Waits until a manager reports at least this number of ready nodes.
+    ///
+    /// @throws IOException on timeout
     void awaitReady(MachineName manager, int nodes) throws IOException {
         var timeout = new ProgressTimeout(MachineEngines.LONG_TIMEOUT, System::nanoTime);
         for (long ready = countReadyNodes(manager); ready < nodes; ready = countReadyNodes(manager)) {
@@ -141,7 +146,7 @@ final class SwarmEnrollment {
                 .count();
     }
 
-    /// Makes a machine leave the swarm; a manager is demoted first.
+    /// Forcibly removes a machine's node from the swarm. A manager node is demoted first.
     void removeNode(MachineName manager, MachineName machine) throws IOException {
         engines.call(manager, MachineEngines.LONG_TIMEOUT, engine -> {
             JsonObject node = findNode(engine.list(Operation.NODE_LIST), machine);

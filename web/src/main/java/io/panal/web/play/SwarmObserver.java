@@ -18,7 +18,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/// Asks a session's engines for each machine's role in the swarm and its published ports.
+/// Polls the daemons of a playground session for each machine's swarm role and published ports, and caches the
+/// result.
 final class SwarmObserver {
     private static final Logger LOG = System.getLogger(SwarmObserver.class.getName());
 
@@ -32,8 +33,10 @@ final class SwarmObserver {
         this.engines = engines;
     }
 
-    /// @param roles the roles by machine, for machines in the swarm
-    /// @param ports the ports, by machine
+    /// The result of one poll of a session's daemons.
+    ///
+    /// @param roles the roles of the machines in the swarm, by machine name
+    /// @param ports the published ports, by machine name
     record Observation(Map<String, NodeRole> roles, Map<String, List<Integer>> ports) {
         Observation {
             roles = Map.copyOf(roles);
@@ -41,7 +44,9 @@ final class SwarmObserver {
         }
     }
 
-    /// @param role `manager` or `worker`
+    /// A machine's role in the swarm, and whether the machine is the leader.
+    ///
+    /// @param role the role, `manager` or `worker`; empty outside the swarm
     record NodeRole(String role, boolean leader) {
         static final NodeRole NONE = new NodeRole("", false);
     }
@@ -50,19 +55,19 @@ final class SwarmObserver {
         return last;
     }
 
-    /// A running manager of the swarm, if one answered last time.
+    /// Returns the manager that responded in the last poll; empty if none responded.
     Optional<MachineName> manager() {
         return lastManager;
     }
 
-    /// The time since the last observation began.
+    /// Returns the time since the last poll began.
     Duration age() {
         return Duration.ofNanos(System.nanoTime() - polledAtNanos);
     }
 
-    /// Asks again.
+    /// Queries the daemons for swarm roles and published ports, and caches the result.
     ///
-    /// @param running machines whose engines can answer
+    /// @param running the machines whose daemons can respond
     Observation poll(List<MachineName> running) {
         polledAtNanos = System.nanoTime();
         var roles = new HashMap<String, NodeRole>();
@@ -92,7 +97,8 @@ final class SwarmObserver {
         return last;
     }
 
-    /// Adds a manager's information; other machines refuse.
+    /// Adds the nodes' roles and the services' published ports from a machine to the collections. Returns false if
+    /// the machine is not a manager or does not respond.
     private boolean tryReadFromManager(MachineName name, Map<String, NodeRole> roles, Set<Integer> ports) {
         try {
             List<JsonObject> nodes =

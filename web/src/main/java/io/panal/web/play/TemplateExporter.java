@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// What runs in a swarm, as requests that create the same in another one.
+/// Exports the networks and services of a session's swarm as a template that recreates the same objects in another
+/// swarm.
 ///
 /// The API does not return the content of secrets, so services with secrets or configs are omitted.
 record TemplateExporter(MachineEngines engines, MachineName manager) {

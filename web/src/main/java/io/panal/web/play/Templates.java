@@ -20,7 +20,8 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.exc.UnrecognizedPropertyException;
 
-/// The program's templates, and the user's own, which are files in a directory.
+/// Provides the playground's session templates: the built-in templates, and custom templates stored as YAML files
+/// in a directory.
 public final class Templates {
     private static final Logger LOG = System.getLogger(Templates.class.getName());
     private static final List<String> BUILT_IN = List.of(
@@ -34,16 +35,17 @@ public final class Templates {
 
     private final Path directory;
 
+    /// Creates a store for the custom templates in `directory`, which need not exist yet.
     public Templates(Path directory) {
         this.directory = directory;
     }
 
-    /// A template in the list.
+    /// An entry in the list of available session templates.
     ///
-    /// @param isCustom whether it is a file that can be removed
+    /// @param isCustom whether the template is a user's file, which can be removed
     public record Entry(SessionTemplate template, boolean isCustom) {}
 
-    /// All templates, in the order of their display.
+    /// Returns all templates in display order: the built-in templates, then the valid custom templates by name.
     public List<Entry> all() throws IOException {
         var all = new ArrayList<Entry>();
         for (String name : BUILT_IN) {
@@ -60,7 +62,8 @@ public final class Templates {
         return all;
     }
 
-    /// An invalid template does not hide the others.
+    /// Loads a custom template. Logs an invalid file and returns empty, so that the other templates remain
+    /// available.
     private static Optional<SessionTemplate> loadCustom(Path file) {
         try {
             SessionTemplate template = parse(Files.readString(file)).validate(Integer.MAX_VALUE);
@@ -76,7 +79,9 @@ public final class Templates {
         return Optional.empty();
     }
 
-    /// @throws HttpRefusal 404 if there is none with this name
+    /// Returns the built-in or custom template with this name.
+    ///
+    /// @throws HttpRefusal 404 if there is none
     public SessionTemplate requireByName(String name) throws IOException {
         List<String> names =
                 all().stream().map(listed -> listed.template().name()).toList();
@@ -101,7 +106,9 @@ public final class Templates {
         }
     }
 
-    /// @throws HttpRefusal 400 with the invalid line
+    /// Parses a session template from YAML, without validating the values.
+    ///
+    /// @throws HttpRefusal 400 with the invalid line or key
     public static SessionTemplate parse(String yaml) throws HttpRefusal {
         try {
             // Aliases could make a list contain itself, or grow exponentially.
@@ -123,9 +130,9 @@ public final class Templates {
         }
     }
 
-    /// Stores a template, and replaces an own one with the same name.
+    /// Saves a custom template, replacing any custom template with the same name.
     ///
-    /// @throws HttpRefusal 409 if the program has one with this name, 400 if the template is invalid
+    /// @throws HttpRefusal 409 if a built-in template has this name; 400 if the template is invalid
     public void save(SessionTemplate requested) throws IOException {
         // The template's name becomes a file name.
         SessionTemplate template = requested.validate(Integer.MAX_VALUE);
@@ -140,7 +147,9 @@ public final class Templates {
                 JsonRecords.JSON.writerWithDefaultPrettyPrinter().writeValueAsString(template) + "\n");
     }
 
-    /// @throws HttpRefusal 404 if there is no own template with this name
+    /// Deletes the file of a custom template.
+    ///
+    /// @throws HttpRefusal 404 if there is no custom template with this name
     public void remove(String name) throws IOException {
         boolean isOwn = all().stream()
                 .anyMatch(entry -> entry.isCustom() && entry.template().name().equals(name));

@@ -1,6 +1,7 @@
-/// The playground's sessions: machines with their own network, created from templates, for a limited time.
+/// Manages the playground's sessions: time-limited groups of machines on a private network, created from
+/// templates.
 ///
-/// **Invariant:** a session's directory contains its whole state, so any process can continue with it.
+/// **Invariant:** a session's directory contains the session's whole state, so any process can resume the session.
 @NullMarked
 package io.panal.web.play;
 

@@ -12,22 +12,23 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// Decides whether a student gets another session.
+/// Decides whether a student may create another playground session.
 ///
-/// All students share one link, so one of them can pose as many. That ends when the teacher locks the class.
+/// All students share one link, so one student can impersonate many, until the teacher locks the class.
 final class Admission {
     private final Playground playground;
-    /// The ids of the students in a locked class; empty while it admits everybody.
+    /// The ids of the students allowed in a locked class; absent while the class is open to everybody.
     private Optional<Set<String>> admittedStudentIds = Optional.empty();
 
     Admission(Playground playground) {
         this.playground = playground;
     }
 
-    /// Creates a session without machines.
+    /// Creates a session without machines for a student, if the class lock and the session limit allow.
     ///
-    /// @param name empty for the student's
-    /// @throws HttpRefusal 423 if the class is locked to this student, 429 if the student has enough sessions
+    /// @param name the session's name; empty to use the student's name
+    /// @throws HttpRefusal 423 if the class is locked to this student; 429 if the student has reached the session
+    ///     limit
     synchronized PlaySession admit(Student student, String name) throws IOException {
         if (admittedStudentIds.isPresent() && !admittedStudentIds.orElseThrow().contains(student.id())) {
             throw new HttpRefusal(423, "this class is locked to new students: ask your teacher to unlock it");
@@ -58,7 +59,7 @@ final class Admission {
         return admittedStudentIds.isPresent();
     }
 
-    /// Admits only the students who have a session now, or everybody again.
+    /// Locks the class to the students who currently have a session, or unlocks the class for everybody.
     synchronized void lock(boolean shouldLock) throws IOException {
         if (!shouldLock) {
             admittedStudentIds = Optional.empty();
@@ -70,7 +71,7 @@ final class Admission {
         }
     }
 
-    /// The teacher has ended a session of this student. If it was the last one, a locked class admits them no more.
+    /// Removes a student from a locked class if the teacher has closed the student's last session.
     synchronized void onSessionClosedByTeacher(Student student) throws IOException {
         if (admittedStudentIds.isPresent() && sessionNames(student).isEmpty()) {
             admittedStudentIds.orElseThrow().remove(student.id());

@@ -13,20 +13,24 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/// Sends messages to all connected browsers. A browser that is hundreds of messages behind is disconnected; it
-/// connects again and starts afresh.
+/// Sends messages to all connected browsers over WebSockets. A browser that falls hundreds of messages behind is
+/// disconnected, and then reconnects and starts afresh.
 public final class Broadcast {
     private static final Logger LOG = System.getLogger(Broadcast.class.getName());
     private static final int QUEUED_MESSAGES_MAX = 500;
     private static final Duration PING_INTERVAL = Duration.ofSeconds(20);
+    /// The time without any frame from a browser after which the connection is closed.
     private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(70);
 
     private final Set<BlockingQueue<String>> listeners = ConcurrentHashMap.newKeySet();
 
+    /// Returns whether any browser is connected.
     public boolean hasListeners() {
         return !listeners.isEmpty();
     }
 
+    /// Queues a message for every connected browser, without blocking. A browser with a full queue is
+    /// disconnected.
     public void send(String message) {
         listeners.forEach(listener -> offer(listener, message));
     }
@@ -37,13 +41,15 @@ public final class Broadcast {
         }
     }
 
-    /// The first messages for a browser. They are created after it is registered for all later ones, so it misses
-    /// nothing.
+    /// Supplies the first messages for a new browser. The supplier runs after the browser is registered for later
+    /// messages, so no update is missed.
     public interface InitialMessages {
+        /// Returns the messages that bring a newly connected browser up to date.
         List<String> messages() throws IOException;
     }
 
-    /// Serves one browser until it disconnects, including the cluster's messages.
+    /// Sends the initial messages, the broadcasts and the cluster's updates to one browser, and blocks until the
+    /// browser disconnects.
     public void serve(WebSocket socket, InitialMessages initial, ClusterWatch cluster) throws IOException {
         var queue = new LinkedBlockingQueue<String>(QUEUED_MESSAGES_MAX);
         listeners.add(queue);
@@ -71,7 +77,7 @@ public final class Broadcast {
                 if (next != null) {
                     socket.send(next);
                 }
-                // A browser sends nothing but its answers to these, however much it gets.
+                // Ping even while messages flow, because a browser sends nothing but pongs.
                 if (System.nanoTime() - pingedNanos >= PING_INTERVAL.toNanos()) {
                     pingedNanos = System.nanoTime();
                     socket.ping();

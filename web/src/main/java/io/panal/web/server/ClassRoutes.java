@@ -16,7 +16,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/// Calls by which a teacher addresses all sessions.
+/// The teacher's HTTP endpoints for the whole class: send a message, run a command in every session, and lock the
+/// class.
 record ClassRoutes(SessionAccess gate) implements RouteGroup {
     @Override
     public void register(Router router) {
@@ -24,6 +25,9 @@ record ClassRoutes(SessionAccess gate) implements RouteGroup {
         router.on("GET", "/api/class", this::respondWithLockState).on("PUT", "/api/class", this::updateLockState);
     }
 
+    /// The JSON body of `GET` and `PUT /api/class`.
+    ///
+    /// @param locked whether the class is closed to new students
     private record LockState(boolean locked) {}
 
     private void respondWithLockState(Call call) throws IOException {
@@ -37,6 +41,7 @@ record ClassRoutes(SessionAccess gate) implements RouteGroup {
         respondWithLockState(call);
     }
 
+    /// The JSON body of `POST /api/class/message`, with the text to show in all sessions.
     private record Message(Optional<String> text) {}
 
     private void broadcastMessage(Call call) throws IOException {
@@ -52,9 +57,13 @@ record ClassRoutes(SessionAccess gate) implements RouteGroup {
         call.exchange().respondEmpty(204);
     }
 
+    /// The JSON body of `POST /api/class/exec`, with the shell command to run in all sessions.
     private record ExecRequest(Optional<String> command) {}
 
-    /// @param machine the machine in which it ran; empty if none of the session's machines is running
+    /// The result of the teacher's command in one session.
+    ///
+    /// @param key the session's key
+    /// @param machine the machine in which the command ran; empty if none of the session's machines is running
     private record Result(String key, String name, String machine, int status, String output, String errors) {}
 
     private void executeInAllSessions(Call call) throws IOException {

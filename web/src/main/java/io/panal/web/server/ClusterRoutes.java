@@ -8,7 +8,8 @@ import io.panal.web.cluster.EngineProxy;
 import io.panal.web.play.PlaySession;
 import java.io.IOException;
 
-/// Calls to the engines of a session's machines, and of its dashboard.
+/// The HTTP endpoints that proxy the Engine API of a playground session's machines, and serve the session's
+/// dashboard.
 record ClusterRoutes(SessionAccess gate) implements RouteGroup, ClusterAccess {
     private static final String SESSION_PATH = "/api/sessions/{key}";
 

@@ -22,11 +22,12 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
-/// The calls of the dashboard's pages. The playground has the same ones for each session.
+/// The HTTP endpoints behind the dashboard's pages. The playground serves the same endpoints for each session.
 record DashboardRoutes(ClusterAccess access) implements RouteGroup {
     private static final Duration DECISIONS_PERIOD = Duration.ofDays(7);
 
-    /// Limits the decisions of each category, because an open page asks for them every few seconds.
+    /// Limits the leader's decisions fetched per category, because an open page polls the decisions every few
+    /// seconds.
     private static final int CATEGORY_DECISIONS_MAX = 100;
 
     @Override
@@ -62,8 +63,8 @@ record DashboardRoutes(ClusterAccess access) implements RouteGroup {
         JsonRecords.respond(call.exchange(), 200, ProblemsResponse.read(access.manager(call), access.isReader(call)));
     }
 
-    /// Responds with the leader's decisions of the last week. Docker and earlier releases have none. A reader
-    /// gets no errors of tasks, because these may quote commands.
+    /// Responds with the leader's decisions of the last week; an empty list for Docker and earlier releases. Task
+    /// errors are hidden from read-only users, because errors may quote commands.
     private void respondWithDecisions(Call call) throws IOException {
         RequestPath path = RequestPath.of(Operation.DECISION_LIST)
                 .with("since", Instant.now().minus(DECISIONS_PERIOD).getEpochSecond())
@@ -83,7 +84,8 @@ record DashboardRoutes(ClusterAccess access) implements RouteGroup {
         }
     }
 
-    /// Docker and earlier releases do not know the question; the page then gets an empty object.
+    /// Responds with the forecast for the loss or drain of a node; an empty object for Docker and earlier
+    /// releases, which lack the endpoint.
     private void respondWithWhatIf(Call call) throws IOException {
         RequestPath path = RequestPath.of(Operation.NODE_WHAT_IF, requireValidId(call))
                 .with("drain", call.query().isSet("drain"));
@@ -102,7 +104,9 @@ record DashboardRoutes(ClusterAccess access) implements RouteGroup {
         JsonRecords.respond(call.exchange(), 200, ServiceDetails.reasons(access.manager(call), requireValidId(call)));
     }
 
-    /// A reader must not choose another path of the engine.
+    /// Returns the validated `id` path parameter, so that a read-only user cannot inject another Engine API path.
+    ///
+    /// @throws HttpRefusal 400 if the value is not a plain id or name
     private static String requireValidId(Call call) throws HttpRefusal {
         String id = call.name("id");
         if (!id.matches("\\w[\\w.-]*")) {
@@ -111,6 +115,7 @@ record DashboardRoutes(ClusterAccess access) implements RouteGroup {
         return id;
     }
 
+    /// Forwards an Engine API request to a manager. Read-only users may request only logs.
     private void proxyToManager(Call call) throws IOException {
         String target =
                 EngineProxy.stripSegments(call.exchange().target(), access.path().split("/", -1).length);

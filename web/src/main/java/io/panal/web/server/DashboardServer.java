@@ -27,8 +27,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The dashboard's server, with the page and the calls to show and change one cluster.
+/// The HTTP server of `panal dashboard`, which serves the page and the API to view and change one cluster.
 public final class DashboardServer implements Closeable {
+    /// The command that starts bash, or else sh, for a terminal in a task's container.
     private static final List<String> SHELL = List.of("sh", "-c", "exec $(command -v bash || command -v sh)");
 
     private final RequestAuthenticator guard;
@@ -43,16 +44,18 @@ public final class DashboardServer implements Closeable {
     });
     private final HttpServer server = new HttpServer(this::respond, ClientLimits.standard(), RequestAuthenticator.SECURITY_HEADERS);
 
-    /// The cluster to show.
+    /// The connection settings of the cluster that the dashboard shows.
     ///
-    /// @param managers the managers, of which any may answer
-    /// @param docker the client for shells
+    /// @param managers the managers' addresses, any of which may serve a request
+    /// @param readOnly whether changes are forbidden for all users
+    /// @param docker the client that opens shells in containers
     public record Cluster(List<DaemonAddress> managers, boolean readOnly, DockerClient docker) {
         public Cluster {
             managers = List.copyOf(managers);
         }
     }
 
+    /// Creates the server and registers the endpoints. No port is open until [#listen].
     public DashboardServer(Cluster cluster, RequestAuthenticator guard, PageFiles pages) {
         this.cluster = cluster;
         this.guard = guard;
@@ -66,12 +69,14 @@ public final class DashboardServer implements Closeable {
         new DashboardRoutes(access).register(router);
     }
 
-    /// @param tls required if other hosts can reach the address
+    /// Starts accepting connections, and returns the bound address.
+    ///
+    /// @param tls the TLS configuration, which is required if other hosts can reach the address
     public InetSocketAddress listen(InetSocketAddress address, Optional<Tls> tls) throws IOException {
         return tls.isPresent() ? server.listenTls(address, tls.orElseThrow()) : server.listenTcp(address);
     }
 
-    /// Reads the cluster before the first browser asks.
+    /// Preloads the cluster's state before the first browser connects.
     public void prepare() {
         watch.prepare();
     }
@@ -92,6 +97,7 @@ public final class DashboardServer implements Closeable {
         }
     }
 
+    /// Directs every request to the dashboard's single cluster, with the rights of the request's token.
     private final class Access implements ClusterAccess {
         @Override
         public String path() {
@@ -108,7 +114,7 @@ public final class DashboardServer implements Closeable {
             return watch;
         }
 
-        /// Users of the second link can only read.
+        /// Returns true if the dashboard is read-only, or the caller uses the second, read-only link.
         @Override
         public boolean isReader(Call call) {
             return cluster.readOnly() || guard.role(call.exchange()) != VisitorRole.TEACHER;

@@ -4,7 +4,7 @@ import io.panal.web.cluster.Event;
 import java.time.Instant;
 import java.util.Map;
 
-/// The texts for faults on the time line.
+/// Creates the timeline events, in English and Spanish, for injected and repaired faults of playground machines.
 final class FaultEvents {
     private static final Map<String, Event.Text> INJECTION_TEXTS_BY_KIND = Map.of(
             "kill", new Event.Text("%s loses its power", "%s se queda sin corriente"),

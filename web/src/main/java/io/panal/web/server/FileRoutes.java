@@ -9,8 +9,8 @@ import io.panal.web.play.PlaySession;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/// Reads and writes files of machines. Programs in the machine do the work, so no path can lead to the host's
-/// files.
+/// The HTTP endpoints that read, write and delete files in playground machines. Programs inside the machine access
+/// the files, so no path can reach the host's files.
 record FileRoutes(SessionAccess gate) implements RouteGroup {
     private static final String FILES_PATH = "/api/sessions/{key}/machines/{name}/files";
 
@@ -32,6 +32,7 @@ record FileRoutes(SessionAccess gate) implements RouteGroup {
         return path;
     }
 
+    /// Responds with a directory's listing as JSON, or with a file's content as a download.
     private void read(Call call) throws IOException {
         String path = requireAbsolutePath(call);
         MachineFiles files = files(call);

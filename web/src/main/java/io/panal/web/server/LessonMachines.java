@@ -10,10 +10,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 
-/// A session's machines, as a lesson uses them.
+/// Adapts a playground session to [MachineShell], so that a lesson can run scripts and inject faults in the
+/// session's machines.
 public record LessonMachines(PlaySession session) implements MachineShell {
     private static final String SCRIPT_TIMEOUT_SECONDS = "300";
-    /// Combines both output streams in their order, as a terminal does.
+    /// The bash command that evaluates a script with stderr redirected to stdout, which keeps the output in order
+    /// as in a terminal.
     private static final String MERGED_OUTPUT_WRAPPER = "exec 2>&1; eval \"$1\"";
 
     @Override

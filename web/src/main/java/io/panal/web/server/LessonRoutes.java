@@ -23,7 +23,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/// Calls for lessons: their texts, and a session's way through them.
+/// The HTTP endpoints that serve lessons, and that select, verify and reset a session's lesson step.
 record LessonRoutes(SessionAccess gate, Courses courses) implements RouteGroup {
     private static final String LESSON_PATH = "/api/sessions/{key}/lesson";
     private static final Map<String, String> IMAGE_TYPES_BY_EXTENSION = Map.of(
@@ -44,6 +44,11 @@ record LessonRoutes(SessionAccess gate, Courses courses) implements RouteGroup {
                 .on("POST", LESSON_PATH + "/reset", this::reset);
     }
 
+    /// One lesson in the response to `GET /api/lessons`.
+    ///
+    /// @param title the title, by language
+    /// @param steps the number of steps
+    /// @param problem the parse error; empty for a valid lesson
     private record LessonSummary(
             String name,
             Map<String, String> title,
@@ -74,8 +79,14 @@ record LessonRoutes(SessionAccess gate, Courses courses) implements RouteGroup {
                 call.exchange(), 200, courses.all().stream().map(LessonSummary::of).toList());
     }
 
+    /// The response to `GET /api/lessons/{name}`: a lesson with all steps in one language.
     private record LessonResponse(String name, String title, String language, List<StepResponse> steps) {}
 
+    /// One step of a lesson in one language, as sent to the page.
+    ///
+    /// @param folder the base directory for image paths
+    /// @param verifies whether the step has a verify script
+    /// @param hint the hint in Markdown; empty if there is none
     private record StepResponse(String title, String text, String folder, boolean verifies, String hint) {
         static StepResponse of(LessonCourse.Step step, String language) {
             return new StepResponse(
@@ -122,9 +133,11 @@ record LessonRoutes(SessionAccess gate, Courses courses) implements RouteGroup {
         }
     }
 
+    /// The JSON body that selects a session's lesson by name, and the current step by index.
     private record SelectStepRequest(Optional<String> name, int step) {}
 
-    /// Shows a step, and begins it if it is new to these machines.
+    /// Sets a session's current lesson step, and runs the step's setup if not yet done in these machines. Responds
+    /// with the foreground command for the terminal.
     private void selectStep(Call call) throws IOException {
         SelectStepRequest requested = JsonRecords.read(call.exchange(), SelectStepRequest.class);
         PlaySession session = gate.session(call);
@@ -167,6 +180,7 @@ record LessonRoutes(SessionAccess gate, Courses courses) implements RouteGroup {
         return session.record().lesson().orElseThrow(() -> new HttpRefusal(409, "this session has no lesson"));
     }
 
+    /// Runs the verify script of the session's current step, stores the result, and responds with the verdict.
     private void verify(Call call) throws IOException {
         PlaySession session = gate.session(call);
         LessonProgress progress = requireProgress(session);
@@ -185,9 +199,11 @@ record LessonRoutes(SessionAccess gate, Courses courses) implements RouteGroup {
         JsonRecords.respond(call.exchange(), 200, verdict);
     }
 
+    /// The JSON body that resets a session's machines to the start of the lesson step with this index.
     private record ResetRequest(int step) {}
 
-    /// Creates the machines again, in the state in which a step begins.
+    /// Recreates a session's machines in the background, and replays the solutions of all steps before the
+    /// requested step.
     private void reset(Call call) throws IOException {
         int step = JsonRecords.read(call.exchange(), ResetRequest.class).step();
         PlaySession session = gate.session(call);

@@ -19,10 +19,10 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 
-/// Forwards ports of this host to ports of machines, for browsers that cannot reach the machines.
+/// Forwards ports of this host to ports of playground machines, for browsers that cannot reach the machines.
 ///
-/// Each target has its own port, so pages that students serve have another origin than the playground. When all ports
-/// are in use, whoever holds the most loses the one that has been idle longest.
+/// Each target gets a separate port, so pages that students serve have a different origin than the playground.
+/// When all ports are in use, the longest-idle port of the owner with the most ports is evicted.
 final class MachinePortForwarder implements Closeable {
     private static final Logger LOG = System.getLogger(MachinePortForwarder.class.getName());
     private static final int EPHEMERAL_PORTS_MAX = 200;
@@ -33,11 +33,13 @@ final class MachinePortForwarder implements Closeable {
     private final Budget portBudget;
     private final Map<Target, ForwardedPort> openPorts = new HashMap<>();
     private final Budget connectionBudget = Budget.ofMemory("forwarded connections", 2, Acceptor.RELAY_BYTES);
-    /// The place in the range to try next, so that a port is used again as late as possible.
+    /// The offset in the port range to try next. Round-robin allocation reuses a port as late as possible.
     private int nextOffset;
 
-    /// @param listen the address at which this host can be reached
-    /// @param range the range of ports; without one, the kernel chooses the ports
+    /// Creates a forwarder without open ports.
+    ///
+    /// @param listen the address at which browsers reach this host
+    /// @param range the host ports to use; if empty, the kernel chooses the ports
     MachinePortForwarder(InetAddress listen, Optional<PortRange> range) {
         this.listenAddress = listen;
         this.range = range;
@@ -45,22 +47,25 @@ final class MachinePortForwarder implements Closeable {
         this.portBudget = new Budget(maxPorts);
     }
 
-    /// A port of a machine.
+    /// The machine's address and port to which a host port forwards.
     ///
     /// @param session the key of the machine's session
     record Target(String session, InetSocketAddress address) {}
 
+    /// An open host port: the proxy, the listening socket, and the port's share of the budget.
     private record ForwardedPort(PortProxy proxy, Acceptor socket, Budget.Share share) {}
 
-    /// Whether the ports are fixed. Then a container or tunnel may lie between this server and a browser that seems
-    /// local.
+    /// Returns whether a fixed port range is configured. In that case a container or tunnel may lie between this
+    /// server and a seemingly local browser.
     boolean hasRange() {
         return range.isPresent();
     }
 
-    /// @param host the name by which the browser knows this host
-    /// @param holder who is charged for the port
-    /// @return the URL that admits a browser
+    /// Opens a host port that forwards to the target, or reuses the existing port.
+    ///
+    /// @param host the hostname by which the browser reaches this host
+    /// @param holder the owner whose quota is charged for the port
+    /// @return the URL with the port's access token
     synchronized String open(String host, Target target, String holder) throws IOException {
         ForwardedPort forwarded = openPorts.get(target);
         if (forwarded == null) {
@@ -112,12 +117,13 @@ final class MachinePortForwarder implements Closeable {
         return Optional.empty();
     }
 
-    /// The keys of sessions with open ports.
+    /// Returns the keys of the sessions that have forwarded ports.
     synchronized Set<String> sessionKeys() {
         return openPorts.keySet().stream().map(Target::session).collect(Collectors.toSet());
     }
 
-    /// Closes a session's ports, because another session may soon get its addresses.
+    /// Closes all forwarded ports of an ended session, because another session may soon reuse the machines'
+    /// addresses.
     synchronized void closePortsOf(String session) {
         for (Target target : List.copyOf(openPorts.keySet())) {
             if (target.session().equals(session)) {

@@ -20,11 +20,12 @@ import java.util.Map;
 import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 
-/// Calls for a session's machines: creating, removing, faults, and shells.
+/// The HTTP endpoints for a playground session's machines: creation, removal, commands, faults, ports and
+/// terminals.
 record MachineRoutes(SessionAccess gate, MachinePortForwarder forwarder) implements RouteGroup {
     private static final String MACHINES_PATH = "/api/sessions/{key}/machines";
     private static final String MACHINE_PATH = MACHINES_PATH + "/{name}";
-    /// Bash if the host has it, as for root's login shell.
+    /// The command that starts root's login shell in a machine: bash if installed, otherwise sh.
     private static final List<String> LOGIN_SHELL =
             List.of("/bin/sh", "-c", "cd; [ -x /bin/bash ] && exec /bin/bash -l; exec /bin/sh -l");
 
@@ -40,6 +41,7 @@ record MachineRoutes(SessionAccess gate, MachinePortForwarder forwarder) impleme
                 .on("GET", "/api/sessions/{key}/tasks/{task}/terminals/{id}", this::openTaskTerminal);
     }
 
+    /// The JSON body that creates a machine, with an optional name and swarm role.
     private record CreateRequest(Optional<String> name, Optional<String> role) {}
 
     private void create(Call call) throws IOException {
@@ -58,6 +60,9 @@ record MachineRoutes(SessionAccess gate, MachinePortForwarder forwarder) impleme
         call.exchange().respondEmpty(204);
     }
 
+    /// The JSON body that runs a command in a machine.
+    ///
+    /// @param command a shell command as a string, or an array of a program and arguments
     private record ExecRequest(JsonNode command) {}
 
     private void execute(Call call) throws IOException {
@@ -77,6 +82,7 @@ record MachineRoutes(SessionAccess gate, MachinePortForwarder forwarder) impleme
         }
     }
 
+    /// The JSON body that injects a fault into a machine, with the fields of [FaultSetting].
     private record FaultRequest(String kind, Optional<Integer> value) {}
 
     private void injectFault(Call call) throws IOException {
@@ -106,6 +112,8 @@ record MachineRoutes(SessionAccess gate, MachinePortForwarder forwarder) impleme
         JsonRecords.respond(call.exchange(), 200, machine);
     }
 
+    /// Responds with a URL for a machine's port: a direct URL for a local browser, otherwise a forwarded port of
+    /// this host.
     private void openPort(Call call) throws IOException {
         PlaySession session = gate.session(call);
         String address = session.address(session.machine(call.name("name")));
@@ -118,7 +126,7 @@ record MachineRoutes(SessionAccess gate, MachinePortForwarder forwarder) impleme
         JsonRecords.respond(call.exchange(), 200, Map.of("url", url));
     }
 
-    /// All sessions of a student share that student's part of the ports.
+    /// Returns the id that a session's forwarded ports are charged to. All sessions of a student share one quota.
     private static String portQuotaOwner(PlaySession session) {
         return session.record().student().map(Student::id).orElse(session.key());
     }
@@ -148,9 +156,10 @@ record MachineRoutes(SessionAccess gate, MachinePortForwarder forwarder) impleme
         serveTerminal(call, session.terminals(), machine.text(), () -> session.terminalCommand(machine, command));
     }
 
-    /// Shows the browser the terminal that its call names.
+    /// Upgrades the request to a WebSocket, and attaches the browser to the terminal named in the path, which is
+    /// started if needed.
     ///
-    /// @param scope the terminal's location, in which its name is unique
+    /// @param scope the machine or container within which the terminal's name is unique
     /// @param command the command for a new terminal
     static void serveTerminal(Call call, SessionTerminals terminals, String scope, SessionTerminals.Command command)
             throws IOException {

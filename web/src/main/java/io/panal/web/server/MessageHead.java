@@ -9,19 +9,23 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The head of an HTTP request or response that is passed on. Lines that nobody replaces stay as they are.
+/// The start line and headers of a proxied HTTP request or response. Headers that are not replaced are forwarded
+/// verbatim.
 ///
 /// @param start the request line or status line
+/// @param lines the header lines
 record MessageHead(String start, List<String> lines) {
     private static final int HEAD_BYTES_MAX = 32 << 10;
-    /// A line of two bytes takes fifty in memory.
+    /// Limits the number of header lines, because even a line of two bytes takes fifty bytes of heap.
     private static final int HEADER_LINES_MAX = 256;
 
     MessageHead {
         lines = List.copyOf(lines);
     }
 
-    /// Reads up to the empty line, and no further.
+    /// Reads the start line and headers up to the empty line, without consuming the body.
+    ///
+    /// @throws IOException if the stream ends early, or the head is too large
     static MessageHead read(InputStream in) throws IOException {
         var lines = new ArrayList<String>();
         var line = new StringBuilder();
@@ -41,7 +45,7 @@ record MessageHead(String start, List<String> lines) {
         throw new IOException("an HTTP head is longer than %d bytes or %d lines".formatted(HEAD_BYTES_MAX, HEADER_LINES_MAX));
     }
 
-    /// A request's target, or a response's status; empty if there is none.
+    /// Returns a request's target or a response's status code; an empty string if the start line has neither.
     String targetOrStatus() {
         String[] words = start.split(" ", 3);
         return words.length < 2 ? "" : words[1];
@@ -54,7 +58,7 @@ record MessageHead(String start, List<String> lines) {
                 .toList();
     }
 
-    /// Replaces all headers of this name.
+    /// Returns a copy in which `values` replace all headers of this name. An empty list removes the header.
     MessageHead withHeader(String name, List<String> values) {
         return new MessageHead(
                 start,

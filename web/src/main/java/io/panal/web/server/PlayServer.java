@@ -21,7 +21,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 
-/// The playground's server, with the page and all calls that it uses.
+/// The HTTP server of `panal play`, which serves the playground's page and API, and closes expired sessions.
 public final class PlayServer implements Closeable {
     private static final Logger LOG = System.getLogger(PlayServer.class.getName());
     private static final Duration EXPIRY_CHECK_INTERVAL = Duration.ofSeconds(10);
@@ -47,8 +47,10 @@ public final class PlayServer implements Closeable {
         this.expiry = Thread.ofVirtual().name("expiry").unstarted(this::runExpiryLoop);
     }
 
-    /// @param tls required if other hosts can reach the address
-    /// @param ports that lead to machines; without them, any free ones
+    /// Starts a server on `address`, and the thread that closes expired sessions.
+    ///
+    /// @param tls the TLS configuration, which is required if other hosts can reach the address
+    /// @param ports the host ports for forwarding to machines; if empty, any free ports
     public static PlayServer start(
             Playground playground,
             Courses courses,
@@ -80,7 +82,7 @@ public final class PlayServer implements Closeable {
         return server;
     }
 
-    /// The address on which it listens.
+    /// Returns the TCP port on which the server listens.
     public int port() {
         return port;
     }
@@ -110,7 +112,8 @@ public final class PlayServer implements Closeable {
         }
     }
 
-    /// Sessions may have been closed by their owner, after their time, or by a command beside this server.
+    /// Releases the live-update publishers and forwarded ports of sessions that no longer exist. A session may
+    /// have been closed by the owner, by expiry, or by a command in another process.
     private void releaseEndedSessions() throws IOException {
         var ended = new HashSet<String>(gate.sessionKeys());
         ended.addAll(forwarder.sessionKeys());
@@ -123,7 +126,7 @@ public final class PlayServer implements Closeable {
         }
     }
 
-    /// Ends the server; sessions continue without it.
+    /// Stops the server and closes the forwarded ports. The sessions keep running.
     @Override
     public void close() throws IOException {
         expiry.interrupt();

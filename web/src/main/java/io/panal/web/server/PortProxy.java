@@ -14,13 +14,15 @@ import java.security.MessageDigest;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Passes HTTP and websockets on to a port of a machine, for browsers that have its pass.
+/// Proxies HTTP and WebSockets to one port of a playground machine, for browsers that present the port's access
+/// token.
 ///
-/// The link turns the pass into a cookie, so that an application can load its own files. Browsers send cookies to
-/// all ports of a host, so each connection carries one request, from which the passes of all ports are removed.
+/// The access link stores the token in a cookie, so that the application's pages can load further files. Browsers
+/// send cookies to all ports of a host, so each connection carries only one request, from which the tokens of all
+/// ports are stripped.
 ///
-/// @param port a port of this host
-/// @param token a secret that opens only this port
+/// @param port the listening port on this host
+/// @param token the secret access token for this port only
 record PortProxy(int port, InetSocketAddress target, String token) implements Acceptor.Handler {
     private static final String ACCESS_PATH_PREFIX = "/.panal-pass/";
     private static final String COOKIE_PREFIX = "panal-pass-";
@@ -32,7 +34,8 @@ record PortProxy(int port, InetSocketAddress target, String token) implements Ac
             Este puerto pertenece a una sesión. Para abrirlo, pulsa el puerto en tu sesión.
             """;
 
-    /// The path that admits a browser, and leads it to the path that follows.
+    /// Returns the URL path that sets the access cookie, and redirects the browser to any path appended after the
+    /// token.
     String accessPath() {
         return ACCESS_PATH_PREFIX + token + "/";
     }
@@ -77,7 +80,8 @@ record PortProxy(int port, InetSocketAddress target, String token) implements Ac
         return request.headerValues("Upgrade").stream().anyMatch("websocket"::equalsIgnoreCase);
     }
 
-    /// Browsers let the page of another port read from a websocket, and send this port's cookie with it.
+    /// Returns whether the request is a WebSocket upgrade from another origin. Browsers let a page from another
+    /// port read a WebSocket, and attach this port's cookie.
     private static boolean isCrossOriginWebSocket(MessageHead request) {
         String ownOrigin = "http://" + String.join("", request.headerValues("Host"));
         return isUpgrade(request) && !request.headerValues("Origin").stream().allMatch(ownOrigin::equals);
@@ -96,18 +100,20 @@ record PortProxy(int port, InetSocketAddress target, String token) implements Ac
         client.getOutputStream().write(body);
     }
 
-    /// Nothing may be cached, because this port of the host will lead to another application later.
+    /// Marks a response as uncacheable and as the last on the connection. This host port will later lead to
+    /// another application.
     private static MessageHead rewriteResponse(MessageHead response) {
         return response.withHeader("Connection", "close").withHeader("Cache-Control", "no-store");
     }
 
+    /// Strips the access cookies from a request, and disables keep-alive.
     private static MessageHead rewriteRequest(MessageHead request) {
         List<String> kept = withoutAccessCookies(cookies(request));
         return request.withHeader("Cookie", kept.isEmpty() ? kept : List.of(String.join("; ", kept)))
                 .withHeader("Connection", isUpgrade(request) ? "Upgrade" : "close");
     }
 
-    /// One request and its response.
+    /// Relays one HTTP request and the response between a browser's socket and the application's socket.
     private record ProxiedExchange(Socket client, InputStream fromClient, Socket server, Budget.Share share) {
         void relay(MessageHead request, InetSocketAddress target) throws IOException {
             InputStream fromServer;
@@ -138,7 +144,8 @@ record PortProxy(int port, InetSocketAddress target, String token) implements Ac
             copy(fromServer, client.getOutputStream(), Long.MAX_VALUE);
         }
 
-        /// Passes on interim responses, such as `100 Continue`.
+        /// Reads the head of the final response, and forwards interim responses such as `100 Continue` to the
+        /// browser.
         private MessageHead readFinalResponseHead(InputStream fromServer) throws IOException {
             MessageHead head = MessageHead.read(fromServer);
             while (head.targetOrStatus().matches("10[02-9]")) {
@@ -148,7 +155,8 @@ record PortProxy(int port, InetSocketAddress target, String token) implements Ac
             return head;
         }
 
-        /// A body in chunks lasts until the connection ends; browsers send none.
+        /// Returns the number of request body bytes to forward. A chunked body is forwarded until the
+        /// connection ends; browsers send no chunked bodies.
         private static long bodyBytes(MessageHead request) {
             if (!request.headerValues("Transfer-Encoding").isEmpty()) {
                 return Long.MAX_VALUE;
@@ -157,8 +165,8 @@ record PortProxy(int port, InetSocketAddress target, String token) implements Ac
             return length.matches("\\d{1,18}") ? Long.parseLong(length) : 0;
         }
 
-        /// Sends this many of the client's bytes in another thread, and drops the rest: it would be another
-        /// request.
+        /// Forwards this many bytes from the browser on a new thread, and discards the rest, which would be
+        /// another request.
         private void startForwardingClientBytes(long bytes) {
             Thread.ofVirtual().name("port").start(() -> {
                 try {

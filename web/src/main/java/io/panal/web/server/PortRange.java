@@ -2,10 +2,11 @@ package io.panal.web.server;
 
 import java.util.Optional;
 
-/// The ports of this host that lead to machines, including both ends.
+/// The inclusive range of host ports that the playground uses for forwarding to machines.
 public record PortRange(int first, int last) {
-    /// @param text such as `8881-8899`
-    /// @return empty if it is no range of ports
+    /// Parses a port range such as `8881-8899`.
+    ///
+    /// @return the range; empty if malformed, descending, or outside 1 to 65535
     public static Optional<PortRange> parse(String text) {
         if (!text.matches("[1-9]\\d{0,4}-[1-9]\\d{0,4}")) {
             return Optional.empty();

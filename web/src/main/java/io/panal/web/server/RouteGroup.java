@@ -2,7 +2,8 @@ package io.panal.web.server;
 
 import io.panal.http.Router;
 
-/// Calls for one subject.
+/// A group of related HTTP endpoints of the web server.
 public interface RouteGroup {
+    /// Registers this group's endpoints with the router.
     void register(Router router);
 }

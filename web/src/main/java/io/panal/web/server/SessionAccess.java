@@ -11,7 +11,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Finds the session that a call may use.
+/// Authorizes playground requests, resolves the session that a request addresses, and holds each session's channel
+/// for live updates.
 public final class SessionAccess {
     private final RequestAuthenticator guard;
     private final Playground playground;
@@ -24,6 +25,7 @@ public final class SessionAccess {
         this.admission = new Admission(playground);
     }
 
+    /// Returns the playground that holds all sessions of this host.
     public Playground playground() {
         return playground;
     }
@@ -32,14 +34,18 @@ public final class SessionAccess {
         return admission;
     }
 
+    /// Returns the role that the request's token grants.
     public VisitorRole role(Call call) {
         return guard.role(call.exchange());
     }
 
+    /// Returns whether the request comes from a loopback address.
     public boolean isLocal(Call call) {
         return guard.isLocal(call.exchange());
     }
 
+    /// Rejects a request without the teacher's token.
+    ///
     /// @throws HttpRefusal 401 unless the caller is a teacher
     public void requireTeacher(Call call) throws IOException {
         if (role(call) != VisitorRole.TEACHER) {
@@ -47,6 +53,8 @@ public final class SessionAccess {
         }
     }
 
+    /// Rejects a request without the teacher's or the students' token.
+    ///
     /// @throws HttpRefusal 401 if the caller may not create sessions
     public void requireTeacherOrStudent(Call call) throws IOException {
         if (!role(call).canCreateSessions()) {
@@ -54,31 +62,35 @@ public final class SessionAccess {
         }
     }
 
-    /// The session whose key is in the path. Whoever knows the key may use it.
+    /// Returns the session whose key is in the request's path. The key alone authorizes access.
+    ///
+    /// @throws HttpRefusal 404 for an unknown key
     public PlaySession session(Call call) throws IOException {
         return playground.session(call.name("key"));
     }
 
-    /// The session's messages to browsers.
+    /// Returns the publisher of a session's live updates to browsers, created on first use.
     SessionUpdatePublisher updatesOf(PlaySession session) {
         return updatesBySessionKey.computeIfAbsent(session.key(), _ -> new SessionUpdatePublisher(session));
     }
 
-    /// Sends a message to all browsers that show a session.
+    /// Sends a message to all browsers that display the session.
     public void announce(PlaySession session, String message) {
         updatesOf(session).announce(message);
     }
 
-    /// Sends a session's new state to the browsers that show it.
+    /// Triggers an immediate push of the session's new state to the connected browsers.
     public void notifyChanged(PlaySession session) {
         updatesOf(session).notifyChanged();
     }
 
-    /// The keys of sessions that browsers have opened.
+    /// Returns the keys of the sessions that have a publisher of live updates, because browsers have used the
+    /// session.
     Set<String> sessionKeys() {
         return Set.copyOf(updatesBySessionKey.keySet());
     }
 
+    /// Notifies the browsers that a session has ended, and discards the session's publisher.
     void onSessionEnded(String key) {
         SessionUpdatePublisher live = updatesBySessionKey.remove(key);
         if (live != null) {

@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Calls for sessions and templates.
+/// The HTTP endpoints that list, create, change and close playground sessions, and manage session templates.
 record SessionRoutes(SessionAccess gate, Courses courses) implements RouteGroup {
     private static final String SESSION_PATH = "/api/sessions/{key}";
 
@@ -61,6 +61,11 @@ record SessionRoutes(SessionAccess gate, Courses courses) implements RouteGroup 
                         "local", gate.isLocal(call)));
     }
 
+    /// The summary of a session template in API responses.
+    ///
+    /// @param machines the number of machines
+    /// @param managers the number of managers
+    /// @param isCustom whether the template is user-defined and can be removed
     private record TemplateView(
             String name,
             Map<String, String> title,
@@ -109,13 +114,15 @@ record SessionRoutes(SessionAccess gate, Courses courses) implements RouteGroup 
         JsonRecords.respond(call.exchange(), 200, views);
     }
 
+    /// The JSON body of `POST /api/sessions`. Without `template`, the lesson's template is used, if any.
     private record CreateRequest(
             Optional<String> name, Optional<String> template, Optional<String> lesson, Optional<StudentClaim> student) {}
 
-    /// Who a student claims to be.
+    /// The unverified id and name that a student's browser sends.
     private record StudentClaim(Optional<String> id, Optional<String> name) {}
 
-    /// Creates a session without machines for the caller.
+    /// Creates a session without machines for the calling teacher or student. A student without an id is
+    /// identified by the client's address.
     private PlaySession createEmptySession(Call call, String name, Optional<StudentClaim> claim) throws IOException {
         gate.requireTeacherOrStudent(call);
         if (gate.role(call) == VisitorRole.TEACHER) {
@@ -197,6 +204,7 @@ record SessionRoutes(SessionAccess gate, Courses courses) implements RouteGroup 
         notifyAndRespond(call, 202, session);
     }
 
+    /// The JSON body that provisions an empty session from the named template.
     private record SetUpRequest(Optional<String> template) {}
 
     private void provisionFromTemplate(Call call) throws IOException {
@@ -208,9 +216,13 @@ record SessionRoutes(SessionAccess gate, Courses courses) implements RouteGroup 
         notifyAndRespond(call, 202, session);
     }
 
+    /// The JSON body that clones a session, optionally with the identity of the requesting student.
     private record CloneRequest(Optional<StudentClaim> student) {}
 
-    /// A student's clone counts for the caller if they say who they are, otherwise for the original's student.
+    /// Creates a session with the same machines and services as the addressed session.
+    ///
+    /// A student's clone counts towards the limit of the student named in the request, or else of the original's
+    /// owner.
     private void cloneSession(Call call) throws IOException {
         Optional<StudentClaim> claim = JsonRecords.read(call.exchange(), CloneRequest.class).student();
         PlaySession from = gate.session(call);
@@ -224,7 +236,8 @@ record SessionRoutes(SessionAccess gate, Courses courses) implements RouteGroup 
         respondWithSession(call, 201, session);
     }
 
-    /// If a session's machines cannot be created, delete it, because nobody knows its key.
+    /// Starts provisioning a new session. If provisioning is rejected, deletes the session, because nobody has
+    /// received the key.
     private void provisionOrClose(PlaySession session, SessionTemplate template) throws IOException {
         try {
             session.setUp(template);
@@ -234,9 +247,11 @@ record SessionRoutes(SessionAccess gate, Courses courses) implements RouteGroup 
         }
     }
 
+    /// The JSON body that saves a session as a template, with the template's name and the titles by language.
     private record SaveTemplateRequest(Optional<String> name, Optional<Map<String, String>> title) {}
 
-    /// Only for teachers, because everybody sees a template and runs its commands.
+    /// Saves a session as a custom template. Restricted to teachers, because every user can see a template and run
+    /// the template's commands.
     private void saveAsTemplate(Call call) throws IOException {
         gate.requireTeacher(call);
         SaveTemplateRequest requested = JsonRecords.read(call.exchange(), SaveTemplateRequest.class);
@@ -248,6 +263,7 @@ record SessionRoutes(SessionAccess gate, Courses courses) implements RouteGroup 
         JsonRecords.respond(call.exchange(), 201, TemplateView.of(new Templates.Entry(template, true)));
     }
 
+    /// The JSON body that grants or revokes the teacher's access to a session's terminals.
     private record Invitation(boolean invited) {}
 
     private void inviteTeacher(Call call) throws IOException {

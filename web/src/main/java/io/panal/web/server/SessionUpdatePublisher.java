@@ -15,13 +15,15 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/// Sends browsers a session's changes. It reads nothing while no browser is connected.
+/// Pushes a playground session's state and resource usage to the connected browsers. Polls nothing while no
+/// browser is connected.
 final class SessionUpdatePublisher {
     private static final Logger LOG = System.getLogger(SessionUpdatePublisher.class.getName());
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
-    /// While work is in progress, browsers get each step.
+    /// The poll interval during a background operation, short enough for browsers to receive each step.
     private static final Duration BUSY_POLL_INTERVAL = Duration.ofMillis(200);
-    /// Longer than a browser needs to notice a broken connection and to open another.
+    /// The time for which an announcement is replayed to newly connected browsers. The time exceeds a browser's
+    /// delay to detect a broken connection and reconnect.
     private static final Duration ANNOUNCEMENT_RETENTION = Duration.ofMinutes(1);
 
     private final PlaySession session;
@@ -32,6 +34,9 @@ final class SessionUpdatePublisher {
     private boolean isWatching;
     private volatile Optional<Announcement> announcement = Optional.empty();
 
+    /// The last announced message, kept for browsers that reconnect.
+    ///
+    /// @param nanos the send time from `System.nanoTime()`
     private record Announcement(String message, long nanos) {}
 
     SessionUpdatePublisher(PlaySession session) {
@@ -39,12 +44,12 @@ final class SessionUpdatePublisher {
         this.cluster = new ClusterWatch(new ManagerSelector(session::managerCandidates));
     }
 
-    /// The session's swarm.
+    /// Returns the watcher of the session's swarm.
     ClusterWatch cluster() {
         return cluster;
     }
 
-    /// Sends a message to the browsers, also to those that connect within the next minute.
+    /// Sends a message to all connected browsers, and to each browser that connects within the next minute.
     void announce(String message) {
         announcement = Optional.of(new Announcement(message, System.nanoTime()));
         broadcast.send(message);
@@ -63,11 +68,12 @@ final class SessionUpdatePublisher {
                 .orElse(List.of(state));
     }
 
-    /// Something has changed, so send it to the browsers now.
+    /// Wakes the polling thread, so that a change reaches the browsers immediately.
     void notifyChanged() {
         changeSignal.release();
     }
 
+    /// Notifies the browsers that the session has ended, and stops watching the swarm.
     void end() {
         broadcast.send("{\"ended\":true}");
         cluster.close();
@@ -103,7 +109,9 @@ final class SessionUpdatePublisher {
         }
     }
 
-    /// @return whether the session is being changed
+    /// Broadcasts the machines' resource usage, and the session's state if changed.
+    ///
+    /// @return whether a background operation is changing the session
     private boolean publish() throws IOException {
         String now = stateMessage();
         if (!now.equals(lastSentState)) {

@@ -24,22 +24,29 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
-/// Reads, compares, deploys and removes stacks, with the code of `panal stack`. Readers may do none of it.
+/// The HTTP endpoints that read, diff, deploy and remove stacks, using the code of `panal stack`. All are denied
+/// to read-only users.
 final class StackRoutes implements RouteGroup {
     private static final int FILE_LENGTH_MAX = 200_000;
 
-    /// Beyond these, the oldest deployments are forgotten: of one cluster, and of all sessions.
+    /// Limits the tracked deployments of one cluster. Beyond the limit, the oldest deployment is discarded.
     private static final int DEPLOYMENTS_PER_CLUSTER_MAX = 16;
 
+    /// Limits the tracked deployments of all sessions together. Beyond the limit, the oldest deployment is
+    /// discarded.
     private static final int DEPLOYMENTS_MAX = 1000;
 
     private final ClusterAccess access;
     private final SequencedMap<StackKey, Deployment> deployments = new LinkedHashMap<>();
 
-    /// @param session its key; empty in the dashboard
+    /// Identifies a stack across all clusters of this server.
+    ///
+    /// @param session the playground session's key; empty in the dashboard
     private record StackKey(String session, String name) {}
 
-    /// @param revision the revision of the review which the user has seen
+    /// The JSON body that reviews or deploys an edited compose file.
+    ///
+    /// @param revision the revision of the review that the user has confirmed
     private record ChangeRequest(
             @Nullable String text,
             @Nullable String variables,
@@ -57,8 +64,10 @@ final class StackRoutes implements RouteGroup {
         }
     }
 
+    /// A callback that performs one operation of [StackEditing] against a manager.
     @FunctionalInterface
     private interface StackOperation<T> {
+        /// Performs the stack operation, and returns the result.
         T apply(StackEditing stacks) throws CommandFailure, IOException;
     }
 
@@ -98,7 +107,7 @@ final class StackRoutes implements RouteGroup {
         StackEditing.Change change = request.toChange(stack);
         refuseIfChanging(stack);
         DaemonAddress manager = access.manager(call);
-        // Once the file is kept, it must be deployed too.
+        // Ignore a client disconnect: once stored, the file must be deployed too.
         call.exchange().setDisconnectListener(() -> {});
         StackEditing.AcceptedChange accepted = run(
                         manager, stacks -> stacks.accept(change, Objects.requireNonNullElse(request.revision(), "")))
@@ -131,6 +140,7 @@ final class StackRoutes implements RouteGroup {
         JsonRecords.respond(call.exchange(), 200, Map.of("output", output.toString(StandardCharsets.UTF_8)));
     }
 
+    /// Checks the caller's write access, and returns the validated stack from the request's path.
     private StackKey authorizeStack(Call call) throws IOException {
         access.requireWriteAccess(call);
         // This refuses the key of a session that does not exist.

@@ -15,7 +15,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 
-/// Processor, memory, load, requests and releases, also for readers. The answer is empty if the manager has none.
+/// The HTTP endpoints for CPU and memory usage, scaling load, request statistics and stack releases, open to
+/// read-only users too. The response is an empty object if the manager has no such data.
 record UsageRoutes(ClusterAccess access) implements RouteGroup {
     @Override
     public void register(Router router) {
@@ -52,7 +53,9 @@ record UsageRoutes(ClusterAccess access) implements RouteGroup {
         respond(call, engine -> engine.get(path).map());
     }
 
+    /// A callback that fetches a response body from a manager.
     private interface EngineQuery {
+        /// Queries the manager, and returns the object to send as JSON.
         Object fetch(EngineClient engine) throws IOException;
     }
 

@@ -1,6 +1,7 @@
-/// The playground's HTTP calls: they find the session for a path, and convert to and from JSON.
+/// Implements the HTTP API of the playground and the dashboard. The handlers find the session for a path, and
+/// convert to and from JSON.
 ///
-/// **Invariant:** everything that a call does is also possible with a command.
+/// **Invariant:** everything that an API call does is also possible with a command.
 @NullMarked
 package io.panal.web.server;
 

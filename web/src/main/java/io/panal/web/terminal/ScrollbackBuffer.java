@@ -2,7 +2,8 @@ package io.panal.web.terminal;
 
 import java.util.Arrays;
 
-/// The newest megabyte of a terminal's output. Positions count from the first byte ever printed.
+/// A ring buffer with the last MiB of a terminal's output. Positions are absolute offsets from the first byte ever
+/// printed.
 final class ScrollbackBuffer {
     private static final int CAPACITY_BYTES_MAX = 1 << 20;
     private static final int INITIAL_CAPACITY_BYTES = 1 << 14;
@@ -27,26 +28,26 @@ final class ScrollbackBuffer {
         notifyAll();
     }
 
-    /// The output has ended.
+    /// Marks the end of the output, and wakes all waiting readers.
     synchronized void finish() {
         isFinished = true;
         notifyAll();
     }
 
-    /// Waits until the output has ended.
+    /// Blocks until [#finish] has marked the end of the output.
     synchronized void awaitEnd() throws InterruptedException {
         while (!isFinished) {
             wait();
         }
     }
 
-    /// The first position that is still available.
+    /// Returns the position of the oldest byte that is not overwritten yet.
     synchronized long oldestPosition() {
         return Math.max(0, endPosition - ring.length);
     }
 
-    /// A position from which the newest part can be displayed: after the end of a line, and far enough from being
-    /// overwritten.
+    /// Returns the position from which a new or lagging viewer starts: at the start of a line, and at most half
+    /// the capacity back, so that the data is not overwritten soon.
     synchronized long replayPosition() {
         long first = Math.max(oldestPosition(), endPosition - CAPACITY_BYTES_MAX / 2);
         for (long at = first; first > 0 && at < endPosition; at++) {
@@ -57,9 +58,9 @@ final class ScrollbackBuffer {
         return first;
     }
 
-    /// Copies the output after a position.
+    /// Copies buffered output from a position into `target`, without blocking.
     ///
-    /// @return the number of bytes; 0 if there are none yet, -1 after the end
+    /// @return the number of bytes; 0 if none are available yet, -1 after the end
     synchronized int read(long position, byte[] target, int maxBytes) {
         int count = (int) Math.min(Math.min(maxBytes, target.length), endPosition - position);
         for (int done = 0; done < count; ) {

@@ -8,21 +8,22 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The terminals of one session, by the names that browsers choose.
+/// The open terminals of one session, keyed by the names that browsers choose.
 public final class SessionTerminals implements Closeable {
-    /// Each needs two threads and a process.
+    /// Limits the open terminals of a session, because each terminal needs two threads and a process.
     private static final int TERMINALS_MAX = 40;
 
     private final Map<String, Terminal> terminalsByName = new HashMap<>();
 
-    /// The command for a new terminal.
+    /// Lazily supplies the command for a terminal that has to be started.
     public interface Command {
+        /// Returns the program and arguments to run in the new terminal.
         List<String> commandLine() throws IOException;
     }
 
-    /// The terminal with this name. The first caller starts it.
+    /// Returns the terminal with this name, and starts the terminal if not running yet.
     ///
-    /// @throws HttpRefusal 409 if there are too many
+    /// @throws HttpRefusal 409 if too many terminals are open
     public Terminal open(String name, Command command, Terminal.Size size) throws IOException {
         synchronized (terminalsByName) {
             Terminal existing = terminalsByName.get(name);
@@ -44,7 +45,7 @@ public final class SessionTerminals implements Closeable {
         }
     }
 
-    /// Ends terminals whose names begin with this.
+    /// Kills the programs of all terminals whose names begin with `prefix`.
     public void closeByPrefix(String prefix) {
         List<Terminal> ended = new ArrayList<>();
         synchronized (terminalsByName) {

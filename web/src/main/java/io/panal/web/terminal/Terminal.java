@@ -17,12 +17,13 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/// A program in a terminal, which several browsers can show.
+/// Runs a program in a pseudo-terminal, to which several browsers can attach over WebSockets.
 public final class Terminal implements Closeable {
     private static final Logger LOG = System.getLogger(Terminal.class.getName());
     private static final int QUEUED_INPUTS_MAX = 256;
     private static final int COLUMNS_OR_ROWS_MAX = 1000;
     private static final Duration PING_INTERVAL = Duration.ofSeconds(20);
+    /// The time without any frame from a browser after which the connection is closed.
     private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(70);
 
     private final PseudoTerminal pty;
@@ -35,24 +36,24 @@ public final class Terminal implements Closeable {
         this.process = process;
     }
 
-    /// @param columns and rows in characters
+    /// The width and height of a terminal, in characters.
     public record Size(int columns, int rows) {
-        /// Limits a browser's values to those that a terminal supports.
+        /// Clamps a browser's values to the supported range: 2 to 1,000 columns, and 1 to 1,000 rows.
         public Size {
             columns = Math.clamp(columns, 2, COLUMNS_OR_ROWS_MAX);
             rows = Math.clamp(rows, 1, COLUMNS_OR_ROWS_MAX);
         }
     }
 
-    /// Starts a program.
+    /// Starts a program in a new pseudo-terminal, with one thread each for input and output.
     ///
-    /// @param onExit runs once, after the program has ended
+    /// @param onExit a callback that runs once, after the program has exited
     public static Terminal start(List<String> command, Size size, Runnable onExit) throws IOException {
         PseudoTerminal pty = PseudoTerminal.open();
         try {
             pty.resize(size.columns(), size.rows());
-            // A shell opens the device. If this process did, it might become its controlling terminal, whose end
-            // would kill it.
+            // A child shell opens the device. Opened here, the device might become this process's controlling
+            // terminal, whose hangup would kill the server.
             var line = new ArrayList<>(List.of(
                     "/bin/sh",
                     "-c",
@@ -86,7 +87,11 @@ public final class Terminal implements Closeable {
         }
     }
 
-    /// Closes the descriptor as its last user. Otherwise its number might already belong to another file.
+    /// Writes queued input to the pseudo-terminal until the program exits, and closes the file descriptor after
+    /// the output has ended.
+    ///
+    /// The last user must close the descriptor, or a thread might use a number that already belongs to another
+    /// file.
     private void pumpInput() {
         try (pty) {
             while (process.isAlive()) {
@@ -104,7 +109,8 @@ public final class Terminal implements Closeable {
         }
     }
 
-    /// Serves one browser until it disconnects or the program ends.
+    /// Relays input and output between this terminal and one browser, until the browser disconnects or the program
+    /// exits.
     public void serve(WebSocket socket) throws IOException {
         var viewer = new Viewer(output, socket);
         Thread sender = Thread.ofVirtual().name("terminal viewer").start(() -> streamOutput(viewer, socket));
@@ -124,6 +130,7 @@ public final class Terminal implements Closeable {
         }
     }
 
+    /// Queues a binary message as keyboard input, or applies the acknowledgement or resize in a text message.
     private void onBrowserMessage(WebSocket.Message message, Viewer viewer) throws IOException, InterruptedException {
         switch (message) {
             case WebSocket.Message.Binary(byte[] bytes) -> inputQueue.put(bytes);
@@ -153,7 +160,8 @@ public final class Terminal implements Closeable {
         }
     }
 
-    /// A closed laptop does not end its connection.
+    /// Pings the browser periodically, and closes the WebSocket after prolonged silence. A suspended laptop does
+    /// not close the connection.
     private static void keepAlive(WebSocket socket) {
         try {
             while (socket.silentNanos() < SILENCE_TIMEOUT.toNanos()) {
@@ -168,7 +176,7 @@ public final class Terminal implements Closeable {
         }
     }
 
-    /// Sends SIGHUP, because interactive shells ignore SIGTERM.
+    /// Kills the program with SIGKILL, because interactive shells ignore SIGTERM.
     @Override
     public void close() {
         process.destroyForcibly();

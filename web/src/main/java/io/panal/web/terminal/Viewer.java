@@ -3,12 +3,12 @@ package io.panal.web.terminal;
 import io.panal.http.WebSocket;
 import java.io.IOException;
 
-/// One browser that shows a terminal. It gets output as fast as it displays it.
+/// Streams a terminal's output to one browser, with flow control by the browser's acknowledgements.
 ///
-/// The shell never waits for a browser. If a browser is a megabyte behind, it continues with the newest part.
+/// The shell never waits for a browser. A browser that falls 1 MiB behind skips to the most recent output.
 final class Viewer {
-    /// Maximum of unconfirmed output: enough for a second of fast output, and little enough for a quick response to
-    /// typing.
+    /// Limits the unacknowledged output: enough for a second of fast output, and small enough for a quick response
+    /// to typing.
     private static final int WINDOW_BYTES = 1 << 18;
 
     private static final int CHUNK_BYTES = 1 << 15;
@@ -23,7 +23,8 @@ final class Viewer {
         this.socket = socket;
     }
 
-    /// The browser has shown this number of bytes since it connected.
+    /// Records the total number of bytes that the browser has displayed since connecting, which reopens the send
+    /// window.
     void onAcknowledged(long bytes) {
         synchronized (output) {
             acknowledgedBytes = bytes;
@@ -38,9 +39,9 @@ final class Viewer {
         }
     }
 
-    /// Sends until the terminal has ended or the browser has disconnected.
+    /// Sends output until the terminal has ended or the browser has disconnected.
     ///
-    /// @return whether it sent everything
+    /// @return whether the end of the output was reached
     boolean stream() throws IOException {
         byte[] chunk = new byte[CHUNK_BYTES];
         long position = output.replayPosition();
@@ -78,6 +79,7 @@ final class Viewer {
         return (int) Math.max(0, Math.min(CHUNK_BYTES, WINDOW_BYTES - (sent - acknowledgedBytes)));
     }
 
+    /// Waits for new output, an acknowledgement or a disconnect. Returns false if interrupted.
     private boolean awaitChange() {
         try {
             output.wait();

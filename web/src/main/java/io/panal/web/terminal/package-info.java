@@ -1,6 +1,6 @@
-/// Shells for browsers; several browsers can use the same one.
+/// Runs shells in pseudo-terminals for browsers. Several browsers can share one shell.
 ///
-/// **Invariant:** a shell keeps running without browsers.
+/// **Invariant:** a shell keeps running while no browser is connected.
 @NullMarked
 package io.panal.web.terminal;
 

@@ -19,6 +19,8 @@ import org.junit.jupiter.api.Timeout;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
+/// Tests how [ClusterWatch] reads a swarm from fake managers, and sends snapshots and changes to the dashboard's
+/// subscribers.
 @Timeout(30)
 class ClusterWatchTest {
     private final List<DaemonAddress> managers = new CopyOnWriteArrayList<>();
@@ -42,7 +44,8 @@ class ClusterWatchTest {
         engine.close();
     }
 
-    /// Waits for a message with this field, and discards the ones before it.
+    /// Waits for a message whose field `key` matches the predicate, and returns the field's value. Discards all
+    /// earlier messages.
     private JsonNode awaitMessage(String key, Predicate<JsonNode> matches) throws InterruptedException {
         while (true) {
             JsonNode value = messages.take().path(key);
@@ -91,7 +94,8 @@ class ClusterWatchTest {
         assertThat(lost.path("message").asString()).contains("Cannot connect");
     }
 
-    /// If an engine has events for tasks, the watch does not poll it.
+    /// Verifies that an event triggers a read of only the affected service. The watch does not poll an engine that
+    /// emits task events.
     @Test
     void onlyTheServiceThatAnEventNamesIsRead() throws Exception {
         Runnable _ = watch.subscribe(messages::add);

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/// Tests the dashboard's proxy to the Engine API, and the restriction of read-only users to logs.
 @Timeout(30)
 class EngineProxyTest {
     @Test

@@ -28,14 +28,14 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/// An Engine API over HTTP with the test's lists.
+/// A fake Engine API server that serves the nodes, services, tasks and events that a test provides.
 public final class FakeEngine implements Closeable {
     public final Map<String, List<Map<String, Object>>> lists = new ConcurrentHashMap<>();
     final List<String> listRequests = new CopyOnWriteArrayList<>();
-    /// How long each list takes.
+    /// The delay before each response to a list request.
     volatile Duration delay = Duration.ZERO;
 
-    /// Ends the delay of all answers.
+    /// Releases all delayed responses when the server is closed.
     private final CountDownLatch closed = new CountDownLatch(1);
 
     private final List<BlockingQueue<String>> listeners = new CopyOnWriteArrayList<>();
@@ -97,7 +97,9 @@ public final class FakeEngine implements Closeable {
         }
     }
 
-    /// Sends an event about a service or one of its tasks.
+    /// Emits an `update` event about a service or a task of the service to all event subscribers.
+    ///
+    /// @param type the event's type, `service` or `task`
     void emitEvent(String type, String service) {
         var actor = Map.of("ID", "id-" + service, "Attributes", Map.of("service", "id-" + service));
         String event = Json.compact(Map.of("Type", type, "Action", "update", "Actor", actor));
@@ -124,7 +126,9 @@ public final class FakeEngine implements Closeable {
                         "TaskTemplate", Map.of("ContainerSpec", Map.of("Image", "nginx:1@sha256:12"))));
     }
 
-    /// @param id of a task of service `web`; later ids are newer tasks
+    /// Returns the Engine API representation of a task of the service `web`.
+    ///
+    /// @param id the task's ID, also used in the creation time, so that later IDs are newer tasks
     static Map<String, Object> task(String id, int slot, String node, String state) {
         Map<String, Object> task = new LinkedHashMap<>();
         task.put("ID", id);

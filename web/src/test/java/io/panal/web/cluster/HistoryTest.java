@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
+/// Tests the age and memory limits of the dashboard's history of cluster snapshots.
 class HistoryTest {
     private static final Instant BEGIN = Instant.parse("2026-01-01T00:00:00Z");
 

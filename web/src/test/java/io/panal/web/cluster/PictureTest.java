@@ -14,6 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.node.ObjectNode;
 
+/// Tests the dashboard's cluster snapshot: computing and applying diffs, and selecting the task to show for each
+/// slot.
 class PictureTest {
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
     private static final List<String> STATES = List.of("pending", "running", "failed", "shutdown");

@@ -7,6 +7,7 @@ import io.panal.web.http.JsonRecords;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+/// Tests that the dashboard hides possible credentials in volume details from read-only users.
 class PinnedVolumesTest {
     @Test
     void aReaderLearnsThatABackupFailedButNothingThatMayHoldCredentials() {

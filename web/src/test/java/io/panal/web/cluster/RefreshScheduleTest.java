@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
+/// Tests when the dashboard sends which queries to a manager, and how the age of the displayed state is computed.
 class RefreshScheduleTest {
     private static final ListQuery HEARTBEAT_QUERY = new ListQuery.ManagerNodes();
 

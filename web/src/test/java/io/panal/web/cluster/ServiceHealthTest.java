@@ -13,11 +13,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Tests how the dashboard derives a service's health, including crash loops, from the service's tasks.
 class ServiceHealthTest {
     private static final Instant NOW = Instant.parse("2026-01-01T12:00:00Z");
     private static final DownNodes DOWN = new DownNodes(Set.of("down", "drained"), Set.of("down"));
 
-    /// A task is `SLOT@NODE STATE/DESIRED CREATED SINCE`, in seconds before now, and then what else it has.
+    /// Verifies that a service's health and counts follow from the tasks. Each task is written as
+    /// `SLOT@NODE STATE/DESIRED CREATED SINCE`, with times in seconds before now, followed by optional attributes.
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """
             all run                      | 1            | healthy 1/1            | 1@a running/running 900 899

@@ -16,9 +16,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Uses real connections over the loopback, of this process's own user.
+/// Tests the web server's token, `Host` and `Origin` checks, over real loopback connections from the server
+/// process's own user.
 class RequestAuthenticatorTest {
-    /// The status line and headers of the answer to a request with these headers.
+    /// Sends a GET request with the headers to a guarded server, and returns the raw response. On success, the
+    /// body is the caller's role.
     private static String sendRequest(RequestAuthenticator guard, String target, String headers) throws IOException {
         try (var server = new HttpServer(
                 exchange -> {

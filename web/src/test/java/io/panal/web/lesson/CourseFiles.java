@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Writes courses for tests.
+/// Writes the files of playground courses below a test directory, and loads the courses.
 record CourseFiles(Path root) {
     CourseFiles write(String name, String text) throws IOException {
         Path file = root.resolve(name);

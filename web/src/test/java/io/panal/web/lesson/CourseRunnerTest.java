@@ -11,11 +11,12 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/// Tests how [CourseRunner] runs the check and solution scripts of a lesson step.
 class CourseRunnerTest {
     @TempDir
     private Path root;
 
-    /// Two machines that record their commands and give the test's answers.
+    /// Fakes two machines: records each command, and returns the exit status and output that the test has set.
     private static final class RecordingShell implements MachineShell {
         private final List<String> commands = new ArrayList<>();
         private int status;

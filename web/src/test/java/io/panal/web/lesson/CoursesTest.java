@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Tests loading playground courses, including courses in Killercoda's and Katacoda's formats.
 class CoursesTest {
     private static final String PLAIN = """
             {"title": "Plain", "details": {"steps": [{"text": "step.md"}]}, "backend": {"imageid": "ubuntu"}}

@@ -16,10 +16,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The lab's lessons are valid. The module `program` tests their checks on real machines.
+/// Tests that the lessons in `examples/lessons` are well-formed. The module `program` runs the lessons' checks on
+/// real machines.
 class LabLessonsTest {
     private static final Pattern CODE = Pattern.compile("```(?s:.*?)```\\{\\{.*?}}|\\{\\{fault.*?}}|\\{\\{mend.*?}}");
-    /// Blocks of code, and code in a line.
+    /// Matches fenced code blocks and inline code in Markdown.
     private static final Pattern MARKDOWN_CODE = Pattern.compile("```\\w*\\n((?s:.*?))```|`([^`\\n]+)`");
 
     private static List<LessonCourse> lessons() throws IOException {
@@ -52,8 +53,9 @@ class LabLessonsTest {
         return CODE.matcher(text).results().map(MatchResult::group).toList();
     }
 
-    /// A student's shell is interactive, so it replaces `!` and what follows by earlier commands, even inside double
-    /// quotes. `history -p` does only that, and runs nothing.
+    /// Verifies that history expansion changes no command of a lesson. A student's shell is interactive, and
+    /// expands `!` to earlier commands even inside double quotes. `history -p` performs only the expansion, and
+    /// runs nothing.
     @Test
     void noCommandIsAlteredByBashHistoryExpansion() throws Exception {
         List<String> commands = lessons().stream()

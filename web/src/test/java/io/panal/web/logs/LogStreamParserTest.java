@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/// Tests how the dashboard parses a service's log stream, in both multiplexed and TTY format.
 class LogStreamParserTest {
     private static final String TIME = "2026-01-02T03:04:05.000000006Z";
 
@@ -48,7 +49,8 @@ class LogStreamParserTest {
                 .containsExactly(piece("b", false, "between\r\n"), piece("a", false, "end"));
     }
 
-    /// The details of a log driver's option `env` are left out: readers see no environment.
+    /// Returns the timestamp and details that precede a task's log line. Includes a value from the log option
+    /// `env`, which the parser must drop, because read-only users may not see environment variables.
     private static String linePrefix(String task) {
         return TIME + " A=secret,com.docker.swarm.node.id=n,com.docker.swarm.service.id=s,com.docker.swarm.task.id="
                 + task + ",tag=x ";

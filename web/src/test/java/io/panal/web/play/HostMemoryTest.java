@@ -7,6 +7,7 @@ import io.panal.http.HttpRefusal;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
+/// Tests the reservation of host memory for the playground's machines.
 class HostMemoryTest {
     private static final int A_PETABYTE = 1 << 22;
 

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/// Tests that a playground machine cannot redirect the server to a host socket with a symlink.
 class MachineEnginesTest {
     @Test
     void aSymlinkAtAMachinesSocketPathCannotReachAHostSocket(@TempDir Path host) throws IOException {

@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The host replaces the machine, because the same programs run there.
+/// Tests reading and writing files in a playground machine. The commands run on the test host instead, which has
+/// the same programs.
 @Timeout(30)
 class MachineFilesTest {
     @TempDir

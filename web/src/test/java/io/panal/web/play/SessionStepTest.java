@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+/// Tests that the web page has a message for each setup step of a playground session.
 class SessionStepTest {
     @ParameterizedTest
     @EnumSource

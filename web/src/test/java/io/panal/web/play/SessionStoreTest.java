@@ -13,6 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/// Tests the on-disk storage of playground sessions.
 class SessionStoreTest {
     @TempDir
     Path directory;

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Tests the parsing, validation and storage of playground session templates.
 class SessionTemplateTest {
     private static final String PLAIN = """
             name: mine

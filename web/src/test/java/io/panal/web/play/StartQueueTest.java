@@ -12,6 +12,7 @@ import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/// Tests the queue that limits how many playground sessions start concurrently.
 @Timeout(60)
 class StartQueueTest {
     private final StartQueue queue = new StartQueue(1);
@@ -43,7 +44,7 @@ class StartQueueTest {
         assertThat(started).containsExactly("next");
     }
 
-    /// @return its first position
+    /// Enqueues a session's start on another thread, and returns the first reported queue position.
     private int enqueue(ExecutorService threads, String name) {
         var position = new CompletableFuture<Integer>();
         threads.submit(() -> {

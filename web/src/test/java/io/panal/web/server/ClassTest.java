@@ -30,7 +30,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/// What students may take, with sessions that have no machines. All requests come from one address.
+/// Tests the rights and quotas of students in a playground classroom, using sessions without machines. All
+/// requests come from the same address.
 @Timeout(60)
 @RequiresRoot
 class ClassTest {

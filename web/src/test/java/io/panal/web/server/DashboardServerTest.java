@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Tests the dashboard server's authentication, read-only mode and security headers, against a fake engine.
 @Timeout(30)
 class DashboardServerTest {
     private final HttpClient browser = HttpClient.newHttpClient();

@@ -22,9 +22,11 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/// Tests the playground's authenticated port forwarding to applications in students' machines.
 @Timeout(60)
 class MachinePortForwarderTest {
-    /// Below the ports that the kernel chooses, on an address that nothing else uses.
+    /// The ports that the forwarder may use. The ports are below the kernel's ephemeral range, and are bound on an
+    /// otherwise unused address.
     private static final PortRange RANGE = new PortRange(18881, 18884);
 
     private static final InetAddress HOST = InetAddress.ofLiteral("127.0.35.1");

@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
+/// Tests the bounded buffer that keeps the most recent output of a web terminal.
 class ScrollbackBufferTest {
     private static final int MEGABYTE = 1 << 20;
 

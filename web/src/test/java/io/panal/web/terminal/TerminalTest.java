@@ -26,7 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Uses a real shell, a real terminal and a real websocket.
+/// Tests the web terminal with a real shell, a real pseudo-terminal and a real WebSocket.
 class TerminalTest {
     private final CountDownLatch shellExited = new CountDownLatch(1);
     private Terminal terminal;
@@ -49,7 +49,7 @@ class TerminalTest {
         server.close();
     }
 
-    /// A browser that stores everything that it receives.
+    /// A WebSocket listener that simulates a browser, and records all received data.
     private static final class Browser implements java.net.http.WebSocket.Listener {
         private final StringBuilder seen = new StringBuilder();
         private long bytes;

@@ -14,20 +14,21 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// The nodes that may hold a moving address.
+/// Selects the nodes that may hold a moving address (a floating IP), and builds their VRRP orders.
 public final class AddressCandidates {
-    /// The holder sends three packets a second to each.
+    /// Limits the nodes in a VRRP group, because the holder sends three packets a second to each node.
     private static final int GROUP_MAX = 32;
 
     private AddressCandidates() {}
 
-    /// The candidates, in the order in which they take over. Nodes that are down are among them, because
-    /// keepalived needs no daemon.
+    /// Returns the nodes that may hold the address, in failover order. Includes nodes that are down, because
+    /// keepalived runs without the daemon.
     public static List<Node> of(MovingAddress address, View view) {
         return group(address, view).stream().filter(node -> !isDrained(node)).toList();
     }
 
-    /// The candidates, and those that would be if they were not drained: they may not know of their drain yet.
+    /// Returns the VRRP group of an address: the candidate nodes, followed by the drained nodes that would
+    /// otherwise qualify. A drained node may not have learned of the drain yet.
     public static List<Node> group(MovingAddress address, View view) {
         List<Constraint> constraints = Constraint.of(address.constraints());
         Optional<HookTemplate> hook = findHook(address, view);
@@ -43,8 +44,8 @@ public final class AddressCandidates {
                 .toList();
     }
 
-    /// The node's address from which it would speak VRRP. A provider routes an address to any subnet, so with a
-    /// hook any address of the same family will do.
+    /// Returns the node's VRRP source address, which is normally in the subnet of the moving address. With a hook,
+    /// any address of the same IP family qualifies, because a provider routes the moving address to any subnet.
     public static Optional<String> findSourceAddress(MovingAddress address, Node node) {
         List<String> interfaces = node.addressReport().interfaces();
         Optional<String> near = chooseSourceAddress(
@@ -52,6 +53,8 @@ public final class AddressCandidates {
         return near.isPresent() || address.hook().isEmpty() ? near : chooseSourceAddress(interfaces.stream(), address, node);
     }
 
+    /// Chooses an interface address in the IP family of the moving address, preferring the address in the node's
+    /// status.
     private static Optional<String> chooseSourceAddress(Stream<String> interfaces, MovingAddress address, Node node) {
         return interfaces
                 .flatMap(cidr -> IpAddresses.normalizeUnicast(cidr.substring(0, cidr.indexOf('/'))).stream())
@@ -60,7 +63,7 @@ public final class AddressCandidates {
                 .min(Comparator.comparing(host -> !host.equals(node.status().addr())));
     }
 
-    /// Whether a change of a node may change the orders of others.
+    /// Returns true if an update of a node may change the moving-address orders of other nodes.
     public static boolean affectsCandidates(Node previous, Node next) {
         return !previous.spec().equals(next.spec())
                 || !previous.description().equals(next.description())
@@ -70,14 +73,14 @@ public final class AddressCandidates {
                         .equals(next.addressReport().interfaces());
     }
 
-    /// Whether a node that is up still runs keepalived for an address.
+    /// Returns true if any node that is up still reports running keepalived for the address.
     public static boolean isReported(String address, View view) {
         return view.nodes().all().stream()
                 .anyMatch(node ->
                         !node.isDown() && node.addressReport().stateOf(address).isPresent());
     }
 
-    /// The orders of all candidates of all addresses.
+    /// Returns the keepalived configuration (orders) for each candidate node, for all moving addresses.
     public static Map<Id<Node>, List<AddressOrder>> orders(View view) {
         Map<Id<Node>, List<AddressOrder>> orders = new TreeMap<>();
         for (MovingAddress address : view.movingAddresses()) {
@@ -98,6 +101,8 @@ public final class AddressCandidates {
         return orders;
     }
 
+    /// Reads the template of the address's provider hook from a secret; empty if there is no hook or no such
+    /// secret.
     private static Optional<HookTemplate> findHook(MovingAddress address, View view) {
         return address.hook().isEmpty()
                 ? Optional.empty()

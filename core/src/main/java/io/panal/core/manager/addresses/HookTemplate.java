@@ -12,15 +12,19 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The text of a hook's secret: a method and a URL, lines of headers, an empty line, and a body.
+/// The template of the HTTP request (hook) with which a node has a provider route a moving address to that node.
+///
+/// @param text the content of the hook's secret: a method and a URL, header lines, an empty line, and a body
 public record HookTemplate(String text) {
     private static final int CHARACTERS_MAX = 8192;
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{\\{ *(\\.[^{} ]*) *}}");
     private static final Pattern REQUEST_LINE = Pattern.compile("(?:(GET|POST|PUT|PATCH|DELETE) +)?(https?://\\S+)");
     private static final Pattern HEADER = Pattern.compile("[A-Za-z0-9_-]+:.*");
+    /// Matches the values that may be substituted for a placeholder.
     private static final Pattern VALID_VALUE = Pattern.compile("[\\w.:/@=+-]{1,255}");
     private static final String LABEL_PREFIX = ".Node.Labels.";
 
+    /// Reads the template from a secret's content, normalizing line endings and stripping surrounding white space.
     public static HookTemplate of(Secret secret) {
         byte[] content = Base64.getMimeDecoder().decode(secret.spec().data());
         return new HookTemplate(new String(content, StandardCharsets.UTF_8)
@@ -28,7 +32,8 @@ public record HookTemplate(String text) {
                 .strip());
     }
 
-    /// Why it describes no request. The sentence quotes nothing of the secret.
+    /// Returns why the template does not describe an HTTP request; empty if the template is valid. The message
+    /// never quotes the secret.
     public Optional<String> validate() {
         if (text.length() > CHARACTERS_MAX) {
             return Optional.of("it has more than %d characters".formatted(CHARACTERS_MAX));
@@ -43,12 +48,14 @@ public record HookTemplate(String text) {
                         "write a line such as POST https://example.com/path, then any headers, an empty line, and the body");
     }
 
-    /// Whether the node has one word for each placeholder.
+    /// Returns true if the node has a valid, single-word value for each placeholder.
     boolean canExpandFor(Node node, String address) {
         return placeholderNames().allMatch(
                         name -> VALID_VALUE.matcher(resolvePlaceholder(name, node, address)).matches());
     }
 
+    /// Substitutes the node's values for the placeholders, and parses the request; empty if the result is
+    /// malformed.
     Optional<AddressOrder.Hook> expand(Node node, String address) {
         return parse(PLACEHOLDER
                 .matcher(text)

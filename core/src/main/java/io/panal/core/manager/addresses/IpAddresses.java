@@ -6,11 +6,12 @@ import io.panal.core.model.Ipv6Subnet;
 import io.panal.core.text.Printable;
 import java.util.Optional;
 
-/// Reads addresses of both families.
+/// Parses and validates IPv4 and IPv6 host addresses.
 public final class IpAddresses {
     private IpAddresses() {}
 
-    /// The shortest form of an address at which other hosts can reach one; empty for any other text.
+    /// Returns the shortest form of a unicast address that other hosts can reach. Returns empty for any other
+    /// string, such as a loopback, link-local or multicast address, or a CIDR.
     public static Optional<String> normalizeUnicast(String text) {
         if (text.contains("/")) {
             return Optional.empty();
@@ -26,15 +27,15 @@ public final class IpAddresses {
         return isUsable ? Optional.of(text) : Optional.empty();
     }
 
-    /// The sentence for a text that [#normalizeUnicast] does not take.
+    /// Returns the error message for a string that [#normalizeUnicast] rejects.
     public static String invalidAddressMessage(String address) {
         return "\"%s\" is no address for a host: write one such as 192.0.2.10 or 2001:db8::10, without a prefix length"
                 .formatted(Printable.line(address, 64));
     }
 
-    /// Whether a host of an interface's subnet may have the address.
+    /// Returns true if the address is a valid host address in an interface's subnet.
     ///
-    /// @param cidr the interface's address with its prefix length
+    /// @param cidr the interface's address with the prefix length
     public static boolean isHostInSubnet(String cidr, String address) {
         if (address.contains(":")) {
             return Ipv6Subnet.parse(cidr)

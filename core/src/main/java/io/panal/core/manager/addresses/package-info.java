@@ -1,4 +1,5 @@
-/// Which nodes may hold a moving address, and what they are told. `docs/decisions/addresses.md` says why.
+/// Determines which nodes may hold a moving address (a floating IP managed by keepalived), and computes the orders
+/// for these nodes. See `docs/decisions/addresses.md` for the reasons.
 ///
 /// **Invariant:** nothing here chooses the holder, and only a candidate's orders contain the hook.
 @NullMarked

@@ -16,14 +16,18 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// Allocates addresses in networks. An address is free if no object in the turn's draft has it, so callers must
-/// add each address to the draft before they request the next one in the same network.
+/// Allocates IP addresses in the swarm's networks during one turn.
+///
+/// An address is free unless an object in the turn's draft holds the address. Callers must therefore add each
+/// address to the draft before allocating again in the same network.
 final class AddressAllocator {
-    /// The addresses of one subnet.
+    /// The allocatable IPv4 addresses of one subnet.
     ///
     /// @param pool the part of the subnet from which addresses are allocated
-    /// @param reserved addresses in the pool that are never allocated
+    /// @param reserved the addresses in the pool that are never allocated
     private record AddressRange(Id<Network> network, Subnet subnet, Subnet pool, NavigableSet<Long> reserved) {
+        /// Creates a range that allocates from the requested pool, or from the whole subnet if the pool is not
+        /// inside the subnet.
         static AddressRange of(Id<Network> network, Subnet subnet, Subnet requestedPool) {
             boolean isPart = subnet.contains(requestedPool.base()) && requestedPool.bits() >= subnet.bits();
             return new AddressRange(network, subnet, isPart ? requestedPool : subnet, new TreeSet<>());
@@ -51,8 +55,11 @@ final class AddressAllocator {
             return pool.contains(address) && !reserved.contains(address) && !leases.isTaken(network, address);
         }
 
-        /// The next free address after the last allocated one. An address that has just become free is not
-        /// reused immediately, because others may still send packets to its former owner.
+        /// Returns the next free address after the most recently allocated address, in CIDR notation, wrapping
+        /// around; empty if the pool is full.
+        ///
+        /// A released address is not reused immediately, because peers may still send packets to the previous
+        /// owner.
         Optional<String> findFree(AddressLeases leases) {
             OptionalLong latest = leases.lastAllocated(network, pool.base(), lastAddress());
             OptionalLong found = findFreeFrom(latest.isPresent() ? latest.getAsLong() + 1 : pool.base(), leases);
@@ -73,11 +80,14 @@ final class AddressAllocator {
         }
     }
 
-    /// @param ipv6 subnets in which every owner of an IPv4 address also has an address
+    /// The IPv4 ranges and IPv6 subnets of one network.
+    ///
+    /// @param ipv6 the subnets in which every owner of an IPv4 address also has a derived IPv6 address
     private record AddressSpace(List<AddressRange> ranges, List<Ipv6Subnet> ipv6) {
         static final AddressSpace NONE = new AddressSpace(List.of(), List.of());
 
-        /// Reserves the first and last address, the gateway and the auxiliary addresses.
+        /// Creates a network's address space, reserving each subnet's first and last address, gateway and
+        /// auxiliary addresses.
         static AddressSpace of(Id<Network> network, List<Network.Subnet> subnets) {
             List<AddressRange> ranges = subnets.stream()
                     .flatMap(
@@ -109,6 +119,7 @@ final class AddressAllocator {
             return Stream.concat(Stream.of(config.gateway()), config.auxiliaryAddresses().values().stream());
         }
 
+        /// Returns the IPv4 address, followed by the derived address in each IPv6 subnet.
         List<String> withIpv6(String ipv4Address) {
             List<String> all = new ArrayList<>(List.of(ipv4Address));
             for (Ipv6Subnet ipv6Subnet : ipv6) {
@@ -120,6 +131,7 @@ final class AddressAllocator {
 
     private final Turn turn;
     private final NavigableMap<Id<Network>, AddressSpace> spaces = new TreeMap<>();
+    /// Caches, per network, the number of addresses that are reserved for slots without a live task.
     private final NavigableMap<Id<Network>, Long> idleReservations = new TreeMap<>();
 
     AddressAllocator(Turn turn) {
@@ -138,8 +150,8 @@ final class AddressAllocator {
         return turn.view().leases();
     }
 
-    /// Returns a free address with its prefix length; empty if the network is full or has no subnet yet. Adds
-    /// a subnet to a full network that [grows][SubnetPools#canGrow].
+    /// Returns a free IPv4 address in CIDR notation; empty if the network is full or has no subnet yet. Adds a
+    /// subnet to a full network if [SubnetPools#canGrow] allows that.
     Optional<String> allocate(Id<Network> network) {
         Optional<Network> growing = turn.view().networks().find(network).filter(SubnetPools::canGrow);
         List<AddressRange> ranges = addressSpaceOf(network).ranges();
@@ -156,7 +168,8 @@ final class AddressAllocator {
         return allocate(network);
     }
 
-    /// Returns the requested IPv4 address and its IPv6 address, like [#allocateDualStack].
+    /// Allocates the requested IPv4 address and the corresponding IPv6 addresses, in the format of
+    /// [#allocateDualStack].
     ///
     /// @return empty if the address is in use or cannot be allocated in this network
     Optional<List<String>> allocateRequested(Id<Network> network, String requestedAddress) {
@@ -168,19 +181,19 @@ final class AddressAllocator {
                         .map(range -> space.withIpv6(range.toCidr(number))));
     }
 
-    /// Returns a free address of each family that the network has, with prefix lengths, IPv4 first.
+    /// Returns a free address for each IP family of the network, in CIDR notation, IPv4 first.
     ///
-    /// @return empty in the same cases as [#allocate]
+    /// @return empty if the network is full or has no subnet yet
     Optional<List<String>> allocateDualStack(Id<Network> network) {
         return allocate(network).map(addressSpaceOf(network)::withIpv6);
     }
 
-    /// Returns a reserved address together with its IPv6 addresses.
+    /// Returns a slot's reserved IPv4 address, followed by the corresponding IPv6 addresses.
     List<String> withIpv6(SlotAddress reserved) {
         return addressSpaceOf(reserved.network()).withIpv6(reserved.address());
     }
 
-    /// How many addresses of a network are in use, for the message that it is full.
+    /// Describes how many addresses of a network are in use, for the error message about a full network.
     String describeUsage(Id<Network> network) {
         List<AddressRange> ranges = addressSpaceOf(network).ranges();
         long idle = idleReservations.computeIfAbsent(network, _ -> SlotAddresses.countIdle(network, turn.view()));

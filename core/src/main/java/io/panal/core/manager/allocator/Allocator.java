@@ -19,9 +19,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Allocates subnets to networks, ports and virtual addresses to services, and addresses to tasks and nodes.
+/// Allocates subnets to networks, published ports and virtual IPs to services, and IP addresses to tasks and
+/// nodes.
 ///
-/// Each turn creates a new instance.
+/// Each turn of the leader creates a new instance.
 public final class Allocator {
     private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
 
@@ -29,12 +30,13 @@ public final class Allocator {
     private final AddressAllocator addresses;
     private int endpointUpdateCount;
 
+    /// Creates an allocator that reads and changes the draft state of one turn.
     public Allocator(Turn turn) {
         this.turn = turn;
         this.addresses = new AddressAllocator(turn);
     }
 
-    /// Deletes removed networks whose last task is gone.
+    /// Deletes the networks that a user has removed, once no task is attached any more.
     public void deleteRemovedNetworks() {
         View view = turn.view();
         for (Network network : view.networks().all()) {
@@ -44,7 +46,7 @@ public final class Allocator {
         }
     }
 
-    /// Allocates a subnet to every network that has none.
+    /// Allocates subnets and a VXLAN ID to every overlay network that has no allocation yet.
     public void allocateNetworks() {
         for (Network network : turn.view().networks().all()) {
             if (network.allocation().isEmpty() && !network.isNodeLocal()) {
@@ -53,9 +55,12 @@ public final class Allocator {
         }
     }
 
-    /// Has room for a batch of its own, so that a service gets its address even if its tasks fill every turn.
+    /// Plans the allocation of a service's virtual IPs and published ports.
     ///
-    /// @return when to try again, if that room is used up or a network has no free address for the service
+    /// These updates have a separate quota of one batch size, so that a service gets an address even if tasks fill
+    /// every turn.
+    ///
+    /// @return the service update, and a retry time if the quota is used up or a network has no free address
     public Plan allocateService(Id<Service> id) {
         Plan.Builder plan = turn.newPlan();
         turn.view().services().find(id).ifPresent(service -> {
@@ -72,6 +77,8 @@ public final class Allocator {
         return plan.build();
     }
 
+    /// Returns the service's virtual IPs and published ports, keeping existing allocations. Adds a retry to `plan`
+    /// if a network is full.
     private Service.Endpoint allocateEndpoint(Service service, Plan.Builder plan) {
         View view = turn.view();
         ServiceSpec spec = service.spec();
@@ -90,12 +97,13 @@ public final class Allocator {
         return new Service.Endpoint(spec.endpointSpec(), PublishedPorts.allocate(service, view), vips);
     }
 
-    /// A node's own networks have no addresses for the swarm to allocate, and need none.
+    /// Allocates a virtual IP; empty if the network is full. Returns an empty string for a node-local network,
+    /// which neither has nor needs addresses from the swarm.
     private Optional<String> allocateVirtualIp(Id<Network> id) {
         return Attachments.isNodeLocal(id, turn.view()) ? Optional.of("") : addresses.allocate(id);
     }
 
-    /// Allocates addresses to every task that waits for them.
+    /// Allocates IP addresses to the turn's waiting tasks that are in state `NEW`.
     public void allocateTasks() {
         // Services and networks stay the same meanwhile; only addresses need the latest view.
         View view = turn.view();
@@ -112,7 +120,7 @@ public final class Allocator {
         }
     }
 
-    /// Whether a task that has found no address would find one now, or be refused for another reason.
+    /// Returns true if a task whose address allocation failed would succeed now, or fail for a different reason.
     public boolean wouldRetryDiffer(Task task) {
         return hasNewAllocationResult(allocateAttachments(task, turn.view()), task);
     }
@@ -122,7 +130,7 @@ public final class Allocator {
                 || !next.status().err().equals(previous.status().err());
     }
 
-    /// The task with its addresses, or with the reason why it gets none.
+    /// Returns the task with an address in each network, or with a status that explains why the allocation failed.
     private Task allocateAttachments(Task task, View view) {
         Optional<Service> service = view.services().find(task.serviceId());
         if (service.isEmpty()) {
@@ -161,14 +169,15 @@ public final class Allocator {
         return task.withAllocation(attachments, turn.now());
     }
 
-    /// The addresses that a container gets of those that are its own.
+    /// Returns the allocated addresses that a container actually gets: only the IPv4 address if the container
+    /// disables IPv6.
     ///
-    /// @param allocated IPv4 first
+    /// @param allocated the container's addresses in one network, IPv4 first
     public static List<String> usableAddresses(List<String> allocated, boolean disablesIpv6) {
         return disablesIpv6 ? List.of(allocated.getFirst()) : allocated;
     }
 
-    /// The message that a network has no free address, with numbers.
+    /// Returns the error message for a network that has no subnet or no free address, with usage figures.
     public String networkFullMessage(Network network) {
         String name = network.spec().name();
         return network.allocation().isEmpty()
@@ -176,16 +185,19 @@ public final class Allocator {
                 : "network %s has no free address: %s".formatted(name, addresses.describeUsage(network.id()));
     }
 
-    /// Allocates addresses to a container that belongs to no service.
+    /// Allocates addresses to a standalone container, which belongs to no service.
     ///
-    /// @param requestedAddress the requested address; empty for any
+    /// @param requestedAddress the requested IPv4 address; empty for any
     /// @return empty if the requested address, or every address, is in use
     public Optional<List<String>> allocateGuest(Network network, String requestedAddress) {
         return requestedAddress.isEmpty() ? addresses.allocateDualStack(network.id()) : addresses.allocateRequested(network.id(), requestedAddress);
     }
 
-    /// Allocates the nodes' own addresses. Nodes only need one in the ingress network, for connections to published
-    /// ports. Reads the nodes only if one can get an address, or has one of a former network.
+    /// Allocates each node's address in the ingress network, for connections to published ports. Nodes need no
+    /// address in other networks.
+    ///
+    /// Scans the nodes only if a node can get a missing address, or still has an address in a previous ingress
+    /// network.
     public void allocateNodes() {
         View view = turn.view();
         Optional<Id<Network>> ingress = Attachments.ingress(view).map(Network::id);
@@ -204,6 +216,7 @@ public final class Allocator {
         }
     }
 
+    /// Returns true if the node is attached to exactly this network, or to no network if `network` is empty.
     private static boolean isOnlyIn(Optional<Id<Network>> network, Node node) {
         return network.isEmpty()
                 ? node.attachments().isEmpty()
@@ -211,6 +224,7 @@ public final class Allocator {
                         && node.attachments().getFirst().network().equals(network.get());
     }
 
+    /// Makes the ingress network the node's only attachment, allocating an address if needed.
     private void attachToIngress(Node node, Optional<Id<Network>> ingress) {
         List<Task.Attachment> attachments = ingress.stream()
                 .flatMap(id -> node.attachments().stream()

@@ -12,14 +12,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Chooses published ports for services that leave them open, from 30000 upwards.
+/// Allocates published ports from 30000 to 32767 to services that specify no port number, and detects port
+/// conflicts.
 public final class PublishedPorts {
     private static final int DYNAMIC_PORT_MIN = 30000;
     private static final int DYNAMIC_PORT_MAX = 32767;
 
     private PublishedPorts() {}
 
-    /// Keeps the chosen ports as long as the service needs them.
+    /// Returns the service's ports, with a number for each ingress port that the spec leaves open. An allocated
+    /// number stays the same as long as the service needs the port.
     static List<PortConfig> allocate(Service service, View view) {
         List<PortConfig> ports = new ArrayList<>();
         for (PortConfig requested : service.spec().ports()) {
@@ -41,13 +43,16 @@ public final class PublishedPorts {
                 .findFirst();
     }
 
-    /// Whether the service's spec itself requests this port number.
+    /// Returns true if the service's spec explicitly requests this published port number and protocol.
     private static boolean isExplicitlyRequested(Service service, PortConfig allocated) {
         return service.spec().ports().stream()
                 .anyMatch(port -> port.publishedPort() == allocated.publishedPort() && port.protocol() == allocated.protocol());
     }
 
-    /// @return 0 if all ports are in use; the service then shows no port and cannot be reached through one
+    /// Returns the lowest unused port of the dynamic range.
+    ///
+    /// @return 0 if all ports are in use; the service then shows no published port and is unreachable through this
+    ///     port entry
     private static int findFreePort(View view, Protocol protocol, List<PortConfig> used) {
         for (int port = DYNAMIC_PORT_MIN; port <= DYNAMIC_PORT_MAX; port++) {
             int candidate = port;
@@ -63,7 +68,7 @@ public final class PublishedPorts {
     private static final PortConfig REGISTRY =
             new PortConfig("", Protocol.TCP, 0, ClusterSpec.REGISTRY_PORT, PublishMode.INGRESS);
 
-    /// Whether a service would use the port of the swarm's own registry.
+    /// Returns true if the swarm's built-in registry is enabled and occupies the requested port.
     public static boolean isRegistryPort(View view, PortConfig requested) {
         return requested.publishedPort() == REGISTRY.publishedPort()
                 && requested.protocol() == REGISTRY.protocol()
@@ -72,17 +77,19 @@ public final class PublishedPorts {
                         .isPresent();
     }
 
-    /// The service that uses the port of the swarm's own registry.
+    /// Returns the service that publishes the port that the swarm's built-in registry needs.
     public static Optional<Service> findServiceOnRegistryPort(View view) {
         return findConflict(view.servicesPublishing(REGISTRY.protocol(), REGISTRY.publishedPort()).stream(), REGISTRY)
                 .map(PortOwner::service);
     }
 
-    /// A service that already uses a port, and how it publishes the port.
+    /// A service that already publishes a port, with the publish mode.
     public record PortOwner(Service service, PublishMode mode) {}
 
-    /// A port that every node publishes can belong to only one service. A port that only the tasks' nodes publish
-    /// may belong to several services on different nodes.
+    /// Returns a service other than `self` whose published port conflicts with the requested port.
+    ///
+    /// An ingress port, which every node publishes, can belong to only one service. A host-mode port may belong to
+    /// several services on different nodes.
     public static Optional<PortOwner> findConflict(View view, PortConfig requested, Id<Service> self) {
         if (requested.publishedPort() == 0) {
             return Optional.empty();

@@ -18,14 +18,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Reserves the overlay addresses of each slot that writes to a pinned volume, because its data may contain them.
+/// Keeps the overlay IP addresses of a slot (a replica number) stable if the slot writes to a pinned volume,
+/// because the volume's data may contain the addresses.
 ///
-/// Only a slot with an [exclusive][VolumeUse#isExclusive] volume qualifies: its tasks never run side by side on a
-/// node. The ingress network is left out, because tasks cannot reach each other there.
+/// Only a slot with an exclusive volume ([VolumeUse#isExclusive]) qualifies, because the slot's tasks never run
+/// side by side on a node. The ingress network is excluded, because tasks cannot reach each other there.
 public final class SlotAddresses {
     private SlotAddresses() {}
 
-    /// Returns the reserved addresses that a new task takes over.
+    /// Returns the addresses reserved for a new task's slot that no live task is using.
     static List<SlotAddress> findFor(Task task, View view) {
         return exclusiveVolumes(task, view)
                 .flatMap(volume -> volume.addresses().stream())
@@ -44,9 +45,11 @@ public final class SlotAddresses {
                 .flatMap(use -> view.volumeNamed(use.name()).stream());
     }
 
-    /// Reserves the addresses of the tasks that this turn has assigned, in the batch that pins their volumes.
+    /// Reserves the addresses of the tasks that this turn has assigned to nodes, in the same batch that pins the
+    /// tasks' volumes.
     ///
-    /// @param beforeScheduling spares a turn without such tasks from computing the draft's view
+    /// @param beforeScheduling the state before scheduling, which spares a turn without such tasks from computing
+    ///     the draft's view
     public static void reserveForAssignedTasks(Turn turn, View beforeScheduling) {
         List<Task> assigned = new ArrayList<>();
         for (Change change : turn.draft().changes()) {
@@ -71,7 +74,8 @@ public final class SlotAddresses {
         }
     }
 
-    /// Returns the volume with the addresses of its live writers, and without those that no slot can use again.
+    /// Returns the volume with updated address reservations: adds the addresses of the live tasks that write to
+    /// the volume, and drops reservations that no slot can use again.
     public static Volume reconcile(Volume volume, View view) {
         List<SlotAddress> addresses = new ArrayList<>(volume.addresses());
         for (Mounts.User user : view.mounts().usersOf(volume.name())) {
@@ -90,6 +94,8 @@ public final class SlotAddresses {
         return isUnreadable ? volume : volume.withAddresses(addresses);
     }
 
+    /// Adds a reservation for each of the task's networks, replacing the service's previous reservation in that
+    /// network.
     private static void addAddressesOf(Task task, List<SlotAddress> addresses) {
         for (Task.Attachment attachment : task.networksAttachments()) {
             if (attachment.addresses().isEmpty()) {
@@ -108,7 +114,8 @@ public final class SlotAddresses {
         }
     }
 
-    /// Returns whether the slot would have the volume and the network, if its service had enough replicas.
+    /// Returns true if a reservation is still useful: the slot would use both the volume and the network, given
+    /// enough replicas.
     private static boolean isUsable(SlotAddress reserved, Volume volume, View view) {
         return volume.owner().isPresent()
                 && !Attachments.isIngress(reserved.network(), view)
@@ -137,7 +144,7 @@ public final class SlotAddresses {
                 : Stream.empty();
     }
 
-    /// Counts the reserved addresses of a network whose slots have no task.
+    /// Counts a network's addresses that are reserved for slots without a live task.
     static long countIdle(Id<Network> network, View view) {
         return view.volumes().all().stream()
                 .flatMap(volume -> volume.addresses().stream())

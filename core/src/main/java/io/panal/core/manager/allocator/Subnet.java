@@ -4,15 +4,17 @@ import io.panal.core.model.Ipv4Addresses;
 import java.util.List;
 import java.util.Optional;
 
-/// An IPv4 subnet.
+/// An IPv4 subnet in numeric form.
 ///
-/// @param base its first address as a number
-/// @param bits prefix length, 0 to 32
+/// @param base the first address, as an unsigned 32-bit number
+/// @param bits the prefix length, 0 to 32
 public record Subnet(long base, int bits) {
     private static final int LOOPBACK_OCTET = 127;
     private static final int FIRST_MULTICAST_OCTET = 224;
 
-    /// @return empty if the text is not a subnet; an address without prefix length is a subnet with one address
+    /// Parses CIDR notation, and clears the host bits. An address without a prefix length is a /32 subnet.
+    ///
+    /// @return empty if the string is not an IPv4 subnet
     public static Optional<Subnet> parse(String text) {
         int slash = text.indexOf('/');
         int bits = slash < 0 ? 32 : Ipv4Addresses.parseDecimal(text.substring(slash + 1), 2, 32);
@@ -22,13 +24,14 @@ public record Subnet(long base, int bits) {
                 : Optional.of(new Subnet(number & mask(bits), bits));
     }
 
-    /// Whether interfaces can have its addresses. The subnet must be within a /8.
+    /// Returns true if the subnet's addresses can be assigned to interfaces: not 0.0.0.0/8, loopback, multicast or
+    /// above. The subnet must be within a /8.
     public boolean isUnicast() {
         long first = base >> 24;
         return first != 0 && first != LOOPBACK_OCTET && first < FIRST_MULTICAST_OCTET;
     }
 
-    /// Converts an address to a number; ignores its prefix length.
+    /// Parses an IPv4 address to a number, ignoring any prefix length; empty if the string is malformed.
     public static Optional<Long> parseAddress(String text) {
         long number = Ipv4Addresses.parse(text);
         return number == Ipv4Addresses.INVALID ? Optional.empty() : Optional.of(number);
@@ -38,19 +41,22 @@ public record Subnet(long base, int bits) {
         return bits == 0 ? 0 : (0xFFFFFFFFL << (32 - bits)) & 0xFFFFFFFFL;
     }
 
+    /// Returns the number of addresses, including the network and broadcast addresses.
     public long size() {
         return 1L << (32 - bits);
     }
 
+    /// Returns true if the numeric IPv4 address is inside this subnet.
     public boolean contains(long address) {
         return (address & mask(bits)) == base;
     }
 
-    /// Whether the address is neither the first nor the last one of the subnet.
+    /// Returns true if the address is inside this subnet, and is neither the network nor the broadcast address.
     public boolean isHost(long address) {
         return contains(address) && address != base && address != base + size() - 1;
     }
 
+    /// Returns true if the two subnets have any address in common.
     public boolean overlaps(Subnet other) {
         return contains(other.base) || other.contains(base);
     }

@@ -13,19 +13,22 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// Chooses free subnets and VXLAN ids for networks.
+/// Allocates free subnets from the swarm's address pools, and free VXLAN IDs, to networks.
 public final class SubnetPools {
-    /// The option that requests a certain VXLAN id.
+    /// Docker's network driver option that requests a specific VXLAN ID.
     public static final String VXLAN_OPTION = "com.docker.network.driver.overlay.vxlanid_list";
 
     private static final int FIRST_VXLAN_ID = 4096;
     private static final int DEFAULT_PREFIX_LENGTH = 24;
     private static final int ULA_PREFIX_LENGTH = 64;
+    /// The upper 64 bits of `fd00::`, the prefix of unique local IPv6 addresses.
     private static final long ULA_PREFIX = 0xFD00_0000_0000_0000L;
 
     private SubnetPools() {}
 
-    /// @return empty if no subnet or VXLAN id is free
+    /// Chooses a network's VXLAN ID and subnets, using the requested subnets where the spec has any.
+    ///
+    /// @return empty if no IPv4 subnet is requested or free
     static Optional<Allocation> allocate(Network network, View view) {
         int vxlanId = chooseVxlanId(network, view);
         List<Network.Subnet> requestedSubnets = network.spec().ipam().map(Network.Ipam::config).orElse(List.of()).stream()
@@ -56,8 +59,8 @@ public final class SubnetPools {
         return Optional.of(new Allocation(vxlanId, subnets));
     }
 
-    /// Whether a network gets another subnet when it is full: the ingress network, in which each node needs
-    /// an address, unless its user has chosen its subnet.
+    /// Returns true if a full network gets another subnet automatically. Only the ingress network grows, because
+    /// each node needs an address there, and only if the user has not chosen the subnet.
     static boolean canGrow(Network network) {
         return network.spec().ingress()
                 && !network.departing()
@@ -65,7 +68,8 @@ public final class SubnetPools {
                         .noneMatch(config -> Subnet.parse(config.subnet()).isPresent());
     }
 
-    /// The network with twice its addresses, or with one more subnet of the usual size if the pools have no more.
+    /// Returns the network with an added subnet that doubles the address count, or else with an added subnet of
+    /// the default size. Returns empty if the pools have room for neither.
     static Optional<Network> grow(Network network, View view) {
         return network.allocation().flatMap(allocation -> {
             long size = parseIpv4Subnets(allocation.subnets().stream().map(Network.Subnet::subnet)).stream()
@@ -81,7 +85,7 @@ public final class SubnetPools {
         });
     }
 
-    /// Chooses the first usable address as gateway, like Docker.
+    /// Returns the subnet with the first usable address as gateway, like Docker, unless a gateway is already set.
     private static Network.Subnet withGateway(Network.Subnet config) {
         Optional<Subnet> whole = Subnet.parse(config.subnet());
         if (!config.gateway().isEmpty() || whole.isEmpty()) {
@@ -111,7 +115,7 @@ public final class SubnetPools {
         return id;
     }
 
-    /// The VXLAN ids in use, and those that networks without an allocation request.
+    /// Returns the networks by VXLAN ID, including IDs that are requested but not yet allocated.
     public static NavigableMap<Integer, Network> vxlanIds(View view) {
         NavigableMap<Integer, Network> taken = new TreeMap<>();
         for (Network network : view.networks().all()) {
@@ -124,9 +128,10 @@ public final class SubnetPools {
         return taken;
     }
 
-    /// The subnets of all networks: the allocated ones, and the requested ones of networks without an allocation.
+    /// Returns the CIDRs of all networks: the allocated subnets, or the requested subnets of a network without an
+    /// allocation.
     ///
-    /// @param includeRemoved whether to include networks that their users have removed
+    /// @param includeRemoved whether to include networks that a user has removed but that are not yet deleted
     public static List<String> subnets(View view, boolean includeRemoved) {
         return view.networks().all().stream()
                 .filter(network -> includeRemoved || !network.departing())
@@ -140,8 +145,9 @@ public final class SubnetPools {
                 .toList();
     }
 
-    /// The first subnet that overlaps neither another network, nor an address or route of any node. If routes
-    /// cover all pools, such as a route to 10.0.0.0/8, only the nodes' own addresses are avoided.
+    /// Returns the first subnet in the pools that overlaps neither another network, nor an address or route of any
+    /// node. If routes cover all pools, such as a route to 10.0.0.0/8, the routes are ignored and only networks
+    /// and node addresses are avoided.
     private static Optional<Subnet> findFreeSubnet(View view, int bits) {
         List<Subnet> taken = new ArrayList<>(parseIpv4Subnets(subnets(view, true).stream()));
         taken.addAll(
@@ -187,7 +193,7 @@ public final class SubnetPools {
         return Optional.empty();
     }
 
-    /// Creates a private subnet (RFC 4193) from the swarm's id and the network's VXLAN id.
+    /// Generates an unused unique local IPv6 subnet (RFC 4193) from the swarm's ID and the network's VXLAN ID.
     private static Ipv6Subnet generateUlaSubnet(int vxlanId, View view) {
         List<Ipv6Subnet> taken = subnets(view, true).stream()
                 .flatMap(text -> Ipv6Subnet.parse(text).stream())

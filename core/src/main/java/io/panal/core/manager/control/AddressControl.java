@@ -22,17 +22,20 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// Commands for moving addresses.
+/// Validates and applies the commands that add and remove moving addresses (floating IPs).
 public final class AddressControl {
     private static final int CONSTRAINT_CHARACTERS_MAX = 4096;
 
-    /// Examples, and so most other groups, use low numbers.
+    /// The first VRRP router ID to try. The ID is high because examples, and therefore most other VRRP groups, use
+    /// low IDs.
     private static final int FIRST_ROUTER_ID = 211;
 
     private AddressControl() {}
 
-    /// Why the address cannot be added, as far as the state shows. The manager that has the request asks first,
-    /// because a leader of release 0.2.0 cannot read the command.
+    /// Returns an error response if the cluster state shows that the moving address cannot be added.
+    ///
+    /// The manager that receives the request calls this method before forwarding, because a leader of release
+    /// 0.2.0 cannot parse the command.
     public static Optional<Response> validateAdd(MovingAddress requested, View view) {
         String address = requested.address();
         if (!IpAddresses.normalizeUnicast(address).equals(Optional.of(address))) {
@@ -54,12 +57,16 @@ public final class AddressControl {
                         .map(Response.Refused::new));
     }
 
+    /// Returns the conflict response for an address that a host already has.
+    ///
+    /// @param user a description of that host, such as "node server-1"
     public static Response inUse(String address, String user) {
         return new Response.Conflict(
                 "address %s is in use by %s: choose one that no host has, and that no DHCP server gives away"
                         .formatted(address, user));
     }
 
+    /// Returns an error message if a manager has not reported support for moving addresses.
     private static Optional<String> checkManagersUpgraded(View view) {
         return view.managers().stream()
                 .filter(node -> node.membership()
@@ -112,6 +119,7 @@ public final class AddressControl {
                         .map(reason -> "secret %s describes no request: %s".formatted(name, reason));
     }
 
+    /// Returns an error message if no node that is up could hold the address.
     private static Optional<String> checkCandidatesExist(MovingAddress requested, View view) {
         if (view.nodes().all().stream()
                 .allMatch(node -> AddressCandidates.findSourceAddress(requested, node).isEmpty())) {
@@ -155,7 +163,7 @@ public final class AddressControl {
         return store(all, turn);
     }
 
-    /// Why the address cannot be removed.
+    /// Returns a "not found" response if the swarm has no such moving address to remove.
     public static Optional<Response> checkExists(String address, View view) {
         return view.movingAddresses().stream().anyMatch(known -> known.address().equals(address))
                 ? Optional.empty()

@@ -15,11 +15,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Commands for the swarm itself.
+/// Validates and applies the commands that create and update the swarm object.
 public final class ClusterControl {
     private static final Duration CERTIFICATE_EXPIRY_MIN = Duration.ofHours(1);
 
-    /// The network for published ports, which Docker also creates at `swarm init`.
+    /// The spec of the ingress network for published ports, which Docker also creates at `swarm init`.
     private static final NetworkSpec INGRESS =
             new NetworkSpec("ingress", Map.of(), "overlay", Map.of(), false, false, true, false, Optional.empty());
 
@@ -41,8 +41,8 @@ public final class ClusterControl {
         return Responses.success(command.cluster().id());
     }
 
-    /// Makes this node the only manager. The other managers become workers, and their status is unknown until they
-    /// connect.
+    /// Makes this node the only manager, for `--force-new-cluster`. The other managers become workers, with status
+    /// unknown until the next connection.
     static Response forceNew(Command.ForceNewCluster command, Turn turn) {
         Optional<Node> self = turn.view().nodes().find(command.self());
         if (self.isEmpty()) {
@@ -54,7 +54,7 @@ public final class ClusterControl {
             }
         }
         turn.put(self.get().withRole(Node.Role.MANAGER).withManagerAddress(command.managerAddress()));
-        // Stores the object again, so that its version shows the new beginning.
+        // Rewrites the cluster object, so that the object's version marks the start of the new cluster.
         turn.view().cluster().ifPresent(turn::put);
         return Responses.success(command.self());
     }
@@ -100,8 +100,11 @@ public final class ClusterControl {
         return Responses.success(cluster.id());
     }
 
-    /// Does not check an existing registry again, even if its node is gone, so that users can still change other
-    /// settings.
+    /// Returns an error response if the spec moves the built-in registry to an unknown node, or a service occupies
+    /// the registry's port.
+    ///
+    /// An unchanged registry setting is not validated again, even if the node is gone, so that users can still
+    /// change other settings.
     private static Optional<Response> validateRegistry(Cluster cluster, Cluster.ClusterSpec next, View view) {
         Optional<Id<Node>> keeper = next.registryNode();
         if (keeper.isEmpty() || keeper.equals(cluster.spec().registryNode())) {
@@ -118,12 +121,15 @@ public final class ClusterControl {
                                 service.id())));
     }
 
+    /// Returns the unlock key after the update: the new or the current key with autolock, and empty without
+    /// autolock.
     private static Optional<String> unlockKey(Cluster cluster, Command.UpdateCluster command) {
         return command.spec().encryptionConfig().autoLockManagers()
                 ? command.fresh().unlockKey().or(cluster::unlockKey)
                 : Optional.empty();
     }
 
+    /// Returns the current join tokens, with each token replaced for which `fresh` has a non-empty value.
     private static JoinTokens mergeJoinTokens(RootCa ca, JoinTokens fresh) {
         JoinTokens current = ca.joinTokens();
         return new JoinTokens(
@@ -131,8 +137,8 @@ public final class ClusterControl {
                 fresh.manager().isEmpty() ? current.manager() : fresh.manager());
     }
 
-    /// Replaces the present root certificate when every node has a certificate that the next one signed. As in
-    /// Swarm, a node that is down delays this until it returns or is removed.
+    /// Completes a CA rotation: replaces the root certificate once every node has a certificate signed by the new
+    /// CA. As in Swarm, a node that is down blocks the rotation until the node returns or is removed.
     public static void endRotation(Turn turn) {
         Optional<Cluster> cluster = turn.view().cluster();
         Optional<Cluster.Rotation> rotation =

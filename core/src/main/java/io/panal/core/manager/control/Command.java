@@ -24,62 +24,76 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// A command for the leader. The sender creates all ids, secrets and certificates, because core has no random
-/// numbers.
+/// A request to the leader to change the cluster state. The sender generates all IDs, secrets and certificates,
+/// because `core` has no source of randomness.
 @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
 public sealed interface Command {
-    /// Creates the swarm with this node as its only manager. This is the first command of every swarm.
+    /// Creates the swarm with `self` as the only manager (`docker swarm init`). Every swarm begins with this
+    /// command.
     record CreateCluster(Cluster cluster, Node self) implements Command {}
 
-    /// Continues the swarm with this node as its only manager (`docker swarm init --force-new-cluster`).
+    /// Continues the swarm with `self` as the only manager (`docker swarm init --force-new-cluster`).
     ///
-    /// @param managerAddress host:port at which later managers reach this one
+    /// @param managerAddress the `host:port` at which future managers reach this manager
     record ForceNewCluster(Id<Node> self, String managerAddress) implements Command {}
 
+    /// Updates the swarm's settings, and optionally rotates keys (`docker swarm update`).
+    ///
     /// @param version the version of the cluster object on which the spec is based
-    /// @param fresh replacements for present keys
-    /// @param backup a backup that has just ended. A leader of release 0.2.0 ignores it, and at worst makes
-    ///     another
+    /// @param fresh the replacements for current keys
+    /// @param backup a backup of the swarm's state that has just ended. A leader of release 0.2.0 ignores this
+    ///     field, and at worst makes another backup
     record UpdateCluster(
             long version, Cluster.ClusterSpec spec, FreshKeys fresh, Optional<SwarmBackupState.Attempt> backup)
             implements Command {
+        /// Creates an update that records no backup attempt.
         public UpdateCluster(long version, Cluster.ClusterSpec spec, FreshKeys fresh) {
             this(version, spec, fresh, Optional.empty());
         }
     }
 
-    /// @param tokens the new join tokens; an empty text keeps the present one
-    /// @param rotation a change to another root certificate
-    /// @param unlockKey the new key, if managers are locked
+    /// The credentials that an update of the swarm rotates.
+    ///
+    /// @param tokens the new join tokens; an empty string keeps the current token
+    /// @param rotation a rotation to a new root CA certificate
+    /// @param unlockKey the new unlock key, if autolock is enabled
     record FreshKeys(Cluster.JoinTokens tokens, Optional<Cluster.Rotation> rotation, Optional<String> unlockKey) {}
 
-    /// Adds a node that presented a valid token. The id is the name in its certificate.
+    /// Adds a node that has presented a valid join token.
     ///
-    /// @param arrival what the node reported about itself; if empty, it reports this in its first session
+    /// @param id the node's ID, which is the name in the node's certificate
+    /// @param arrival the node's self-description; if empty, the description follows in the node's first session
     record AdmitNode(Id<Node> id, Node.Role role, String address, Optional<Node.JoinInfo> arrival) implements Command {}
 
-    /// Stores the address of a manager that asks for a vote.
+    /// Stores the address of a manager that requests to become a voting Raft member.
     ///
-    /// @param managerAddress host:port at which the other managers reach it
+    /// @param managerAddress the `host:port` at which the other managers reach this manager
     record EnlistMember(Id<Node> id, String managerAddress) implements Command {}
 
-    /// A node's host shuts down, with all its containers.
+    /// Records that a node's host is shutting down, including all containers.
     record PartNode(Id<Node> id) implements Command {}
 
-    /// Records that a node's daemon stops in order, while its containers keep running.
+    /// Records that a node's daemon is stopping gracefully, while the containers keep running.
     record AnnounceStop(Id<Node> id) implements Command {}
 
-    /// A node leaves the swarm (`docker swarm leave`).
+    /// Records that a node is leaving the swarm (`docker swarm leave`).
     record FarewellNode(Id<Node> id) implements Command {}
 
+    /// Changes a node's role, availability, name or labels (`docker node update`).
+    ///
+    /// @param version the version of the node on which the spec is based
     record UpdateNode(Id<Node> id, long version, Node.NodeSpec spec) implements Command {}
 
-    /// @param force removes the node even if it is not down
+    /// Removes a node from the swarm (`docker node rm`).
+    ///
+    /// @param force whether to remove a node that is not down
     record RemoveNode(Id<Node> id, boolean force) implements Command {}
 
-    /// @param registryAuth base 64, as the client sent it; empty if none
+    /// Creates a service (`docker service create`).
+    ///
+    /// @param registryAuth the registry credentials in Base64, as sent by the client; empty if none
     /// @param managerDigest the image's digest, as in [io.panal.core.model.Revision]
-    /// @param deployment empty from release 0.1.0
+    /// @param deployment the deployment that the request is part of; empty if the sender runs release 0.1.0
     record CreateService(
             Id<Service> id,
             ServiceSpec spec,
@@ -87,21 +101,27 @@ public sealed interface Command {
             String managerDigest,
             Optional<Deployment> deployment)
             implements Command {
+        /// Creates the command without a resolved image digest and without a deployment.
         public CreateService(Id<Service> id, ServiceSpec spec, String registryAuth) {
             this(id, spec, registryAuth, "", Optional.empty());
         }
 
+        /// Returns a copy with the image digest that a manager has resolved.
         public CreateService withManagerDigest(String digest) {
             return new CreateService(id, spec, registryAuth, digest, deployment);
         }
 
+        /// Returns a copy that is attributed to a deployment, for the stack's release history.
         public CreateService withDeployment(Deployment next) {
             return new CreateService(id, spec, registryAuth, managerDigest, Optional.of(next));
         }
     }
 
+    /// Updates or rolls back a service (`docker service update`).
+    ///
     /// @param version the version of the service on which the spec is based
     /// @param rollback whether to return to the previous spec; `spec` is then ignored
+    /// @param isScale whether the request may come from `docker service scale`
     record UpdateService(
             Id<Service> id,
             long version,
@@ -112,37 +132,44 @@ public sealed interface Command {
             Optional<Deployment> deployment,
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean isScale)
             implements Command {
-        /// Marks a request that may come from `service scale`, so that its count is meant even if it is unchanged.
+        /// Returns a copy that records whether the request may come from `service scale`. The replica count of
+        /// such a request is intentional, even if unchanged.
         public UpdateService withScale(boolean mayBeScale) {
             return new UpdateService(id, version, spec, rollback, registryAuth, managerDigest, deployment, mayBeScale);
         }
 
+        /// Creates the command without a resolved image digest and without a deployment.
         public UpdateService(Id<Service> id, long version, ServiceSpec spec, boolean rollback, String registryAuth) {
             this(id, version, spec, rollback, registryAuth, "", Optional.empty(), false);
         }
 
+        /// Returns a copy with the image digest that a manager has resolved.
         public UpdateService withManagerDigest(String digest) {
             return new UpdateService(id, version, spec, rollback, registryAuth, digest, deployment, isScale);
         }
 
+        /// Returns a copy that is attributed to a deployment, for the stack's release history.
         public UpdateService withDeployment(Deployment next) {
             return new UpdateService(
                     id, version, spec, rollback, registryAuth, managerDigest, Optional.of(next), isScale);
         }
     }
 
-    /// @param deployment the deployment that prunes it
+    /// Removes a service (`docker service rm`).
+    ///
+    /// @param deployment the deployment that prunes the service, if any
     record RemoveService(Id<Service> id, Optional<Deployment> deployment) implements Command {
+        /// Creates the command for a removal that is not part of a deployment.
         public RemoveService(Id<Service> id) {
             this(id, Optional.empty());
         }
     }
 
-    /// Returns a whole stack to a recorded release, or changes nothing.
+    /// Rolls a whole stack back to a recorded release, atomically: a failure changes nothing.
     @Since("0.3.0")
     record RollBackStack(String stack, int release, Deployment deployment) implements Command {}
 
-    /// Spreads tasks over the nodes again.
+    /// Redistributes running tasks over the nodes.
     ///
     /// @param ids the services whose tasks may move; empty for all
     record RebalanceServices(List<Id<Service>> ids) implements Command {
@@ -151,17 +178,19 @@ public sealed interface Command {
         }
     }
 
+    /// Creates a swarm-scoped network (`docker network create`).
     record CreateNetwork(Id<Network> id, Network.NetworkSpec spec) implements Command {}
 
+    /// Removes a swarm-scoped network (`docker network rm`).
     record RemoveNetwork(Id<Network> id) implements Command {}
 
-    /// Attaches a container that a user started with `docker run` to a network. If the node repeats the command,
-    /// the later id replaces the earlier one.
+    /// Attaches a standalone container (a guest, started with `docker run`) to a swarm network. If the node
+    /// repeats the command, the later ID replaces the earlier ID.
     ///
-    /// @param network its name or id
-    /// @param names the names of the container; its own name comes first
-    /// @param address the requested address, without prefix length; empty for any
-    /// @param disablesIpv6 whether it has no use for such an address
+    /// @param network the network's name or ID
+    /// @param names the container's name, followed by any aliases
+    /// @param address the requested IP address, without prefix length; empty for any
+    /// @param disablesIpv6 whether the container has IPv6 disabled, and so needs no IPv6 address
     record HostGuest(
             Id<Guest> id,
             Id<Node> node,
@@ -175,55 +204,72 @@ public sealed interface Command {
             names = List.copyOf(names);
         }
 
+        /// Creates the command for a container that does not disable IPv6.
         public HostGuest(
                 Id<Guest> id, Id<Node> node, String container, String network, List<String> names, String address) {
             this(id, node, container, network, names, address, false);
         }
     }
 
-    /// Removes containers of a node from their networks. Unknown ids are ignored.
+    /// Detaches standalone containers of a node from swarm networks. Unknown IDs are ignored.
     record DropGuests(Id<Node> node, List<Id<Guest>> ids) implements Command {
         public DropGuests {
             ids = List.copyOf(ids);
         }
     }
 
+    /// Requests an operation on a pinned volume, such as a move or a backup.
+    ///
     /// @param name the volume's name
     record ChangeVolume(String name, VolumeRequest request) implements Command {}
 
+    /// Stores a new secret in the cluster state (`docker secret create`).
     record CreateSecret(Id<Secret> id, Secret.SecretSpec spec) implements Command {}
 
-    /// Never changes the content.
+    /// Replaces a secret's labels. The content never changes.
     ///
-    /// @param alerts the sent alerts, only from the leader itself; empty keeps the stored ones
+    /// @param alerts the record of sent alerts, which only the leader sets; empty keeps the stored record
     record UpdateSecret(Id<Secret> id, long version, Map<String, String> labels, Optional<SentAlerts> alerts)
             implements Command {
+        /// Creates a command that changes only the labels, and keeps the record of sent alerts.
         public UpdateSecret(Id<Secret> id, long version, Map<String, String> labels) {
             this(id, version, labels, Optional.empty());
         }
     }
 
-    /// @param isPruned whether a deployment removes it, so that its stack's history may keep it
+    /// Removes a secret (`docker secret rm`).
+    ///
+    /// @param isPruned whether a deployment prunes the secret, in which case the stack's history may keep a copy
     record RemoveSecret(Id<Secret> id, boolean isPruned) implements Command {
+        /// Creates the command for a user's explicit removal, which also deletes the copies in the stack's
+        /// history.
         public RemoveSecret(Id<Secret> id) {
             this(id, false);
         }
     }
 
+    /// Stores a new config in the cluster state (`docker config create`).
     record CreateConfig(Id<Config> id, Config.ConfigSpec spec) implements Command {}
 
-    /// Changes only the labels.
+    /// Replaces a config's labels. The content never changes.
     record UpdateConfig(Id<Config> id, long version, Map<String, String> labels) implements Command {}
 
-    /// @param isPruned whether a deployment removes it, so that its stack's history may keep it
+    /// Removes a config (`docker config rm`).
+    ///
+    /// @param isPruned whether a deployment prunes the config, in which case the stack's history may keep a copy
     record RemoveConfig(Id<Config> id, boolean isPruned) implements Command {
+        /// Creates the command for a user's explicit removal, which also deletes the copies in the stack's
+        /// history.
         public RemoveConfig(Id<Config> id) {
             this(id, false);
         }
     }
 
-    /// @param address the leader chooses its router id
-    /// @param foreignRouterIds those of the hosts' own keepalived
+    /// Adds a moving address, a floating IP that fails over between nodes.
+    ///
+    /// @param address the address and settings; the leader chooses the VRRP router ID
+    /// @param foreignRouterIds the VRRP router IDs that the hosts' own keepalived instances use, which the leader
+    ///     avoids
     @Since("0.3.0")
     record AddAddress(MovingAddress address, List<Integer> foreignRouterIds) implements Command {
         public AddAddress {
@@ -231,11 +277,17 @@ public sealed interface Command {
         }
     }
 
+    /// Removes a moving address, a floating IP (`panal address rm`).
     record RemoveAddress(String address) implements Command {}
 
+    /// Stores the issuer that provides the TLS certificates of HTTPS routes.
     record CreateIssuer(Issuer issuer) implements Command {}
 
-    /// Replaces and deletes records. Each has the version on which it is based.
+    /// Stores and deletes TLS certificates of routes. Each certificate carries the version on which the change is
+    /// based.
+    ///
+    /// @param put the certificates to create or replace
+    /// @param gone the certificates to delete
     record StoreCertificates(List<Certificate> put, List<Certificate> gone) implements Command {
         public StoreCertificates {
             put = List.copyOf(put);
@@ -243,17 +295,18 @@ public sealed interface Command {
         }
     }
 
-    /// Creates or replaces a user.
+    /// Creates or replaces a user of the swarm's API.
     ///
-    /// @param version the version of the record that it replaces; 0 for a new one
+    /// @param version the version of the replaced record; 0 for a new user
     record PutUser(User user, long version) implements Command {}
 
-    /// Stores the authority; if there is one, only adds the hosts to it.
+    /// Stores the CA for user certificates. If a CA exists already, only adds the hosts to that CA.
     ///
-    /// @param replaced the certificate of an authority that gives way to this one, and passes its hosts on
+    /// @param replaced the certificate of an existing CA to replace; the new CA inherits the hosts
     record PutUserAuthority(
             UserAuthority authority, @Since("0.3.0") Optional<String> replaced) implements Command {}
 
-    /// A command of a user who is no administrator. The leader judges it by the state that it would change.
+    /// Wraps a command of a user who is not an administrator. The leader authorizes the command against the state
+    /// that the command would change.
     record OfUser(Id<User> user, Command command) implements Command {}
 }

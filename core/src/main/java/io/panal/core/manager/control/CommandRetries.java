@@ -9,19 +9,19 @@ import io.panal.core.store.View;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// Decides whether a command can be repeated after the leader was lost, and what its result was.
+/// Decides whether a command can be retried after a leader change, and derives the result of a retried command.
 ///
-/// The sender chooses the ids, and updates name the version on which they are based. Therefore the second
-/// execution of a command is refused, and the state shows whether the first one succeeded.
+/// The sender chooses the IDs, and each update names the base version. A second execution is therefore rejected,
+/// and the state shows whether the first execution succeeded.
 public final class CommandRetries {
-    /// The result of a repeated command if nothing shows whether the first attempt succeeded. The refusal of the
-    /// second attempt would tell the client that nothing has happened.
+    /// The response to a retried command if the state does not show whether the first attempt succeeded. Passing
+    /// on the retry's rejection would wrongly suggest that nothing has changed.
     public static final Response OUTCOME_UNKNOWN = new Response.Unavailable(
             "the swarm's leader changed during this request, so it may or may not have been carried out: inspect the object before you repeat it");
 
     private CommandRetries() {}
 
-    /// Whether a second attempt does no harm if the first one succeeded.
+    /// Returns true if retrying the command is safe even though the first attempt may have succeeded.
     public static boolean isIdempotent(Command command) {
         return switch (command) {
             case Command.CreateService _,
@@ -70,7 +70,8 @@ public final class CommandRetries {
         };
     }
 
-    /// Refuses to create an object that the first attempt created and a user has removed since.
+    /// Returns an error response if a retry would recreate an object that the first attempt created and a user has
+    /// since removed.
     static Optional<Response> checkNotRemoved(Command command, View view) {
         boolean isRemoved = switch (command) {
             case Command.CreateService created -> view.isRemoved(Kind.SERVICE, created.id());
@@ -87,10 +88,11 @@ public final class CommandRetries {
         return isRemoved ? Optional.of(Responses.alreadyExists("it was created before, and then removed")) : Optional.empty();
     }
 
-    /// The result of a command that was sent more than once.
+    /// Returns the response for a command that was sent more than once. Converts the retry's error to a success if
+    /// the state shows that an earlier attempt succeeded.
     ///
-    /// @param last the answer to the last attempt; the result of an earlier one is unknown
-    /// @param view a state that is at least as new as this answer
+    /// @param last the response to the last attempt; the results of earlier attempts are unknown
+    /// @param view a cluster state that is at least as new as that response
     public static Response resolveOutcome(Command command, Response last, View view) {
         return switch (command) {
             case Command.CreateService created -> resolveCreate(last, view, Kind.SERVICE, created.id());
@@ -158,6 +160,8 @@ public final class CommandRetries {
         };
     }
 
+    /// Converts the conflict of a retried create command to a success if an object with the command's ID exists or
+    /// existed.
     private static <T extends Stored<T>> Response resolveCreate(Response last, View view, Kind<T> kind, Id<T> id) {
         if (last instanceof Response.Conflict && view.isRemoved(kind, id)) {
             return Responses.success(id, view.version());
@@ -169,10 +173,13 @@ public final class CommandRetries {
                 : last;
     }
 
+    /// Converts the "not found" of a retried remove command to a success.
     private static Response resolveRemove(Response last, Id<?> id, View view) {
         return last instanceof Response.Missing ? Responses.success(id, view.version()) : last;
     }
 
+    /// Converts the version conflict of a retried update to a success if the object matches the request, and
+    /// otherwise to an unknown outcome.
     private static <T extends Stored<T>> Response resolveUpdate(
             Response last, Table<T> objects, Id<T> id, Predicate<T> matchesRequest) {
         Optional<T> found = objects.find(id).filter(matchesRequest);

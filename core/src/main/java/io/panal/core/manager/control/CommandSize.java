@@ -6,11 +6,13 @@ import io.panal.core.store.View;
 import java.util.List;
 import java.util.Optional;
 
-/// Limits the size of any command of a deployer. It must come before all other checks, because they parse labels.
+/// Limits the size of each command of a deployer (non-admin user). This check must run first, because the other
+/// checks parse labels.
 public final class CommandSize {
     private CommandSize() {}
 
-    /// Returns why the command is too large; empty if it is not. The content of a file has its own limits.
+    /// Returns an error response if the command is too large. The content of a secret or config is not counted,
+    /// and has separate limits.
     public static Optional<Response> validate(Command command, User user, View view) {
         List<Object> parts = switch (command) {
             case Command.CreateSecret(var _, var spec) ->

@@ -7,12 +7,14 @@ import io.panal.core.store.View;
 import io.panal.core.volume.UnclaimedVolumes;
 import java.util.Optional;
 
-/// Checks commands and adds their changes to the draft. A refused command changes nothing.
+/// Validates commands, and applies the changes to the turn's draft state. A rejected command changes nothing.
 public final class Control {
     private Control() {}
 
-    /// @param members the members of consensus
-    /// @return the answer to send after the turn is committed
+    /// Validates a command, applies the command to the turn's draft, and updates the stack's release history.
+    ///
+    /// @param members the current Raft members
+    /// @return the response to send after the turn is committed
     public static Response apply(Command command, Turn turn, Voters members, UnclaimedVolumes unclaimed) {
         View before = turn.view();
         Response response = ServiceControl.validatePrivileges(command, before)
@@ -23,7 +25,8 @@ public final class Control {
         return response;
     }
 
-    /// Runs a deployer's command on trial, and keeps the result only if the deployer's stacks have room for it.
+    /// Applies a deployer's command to a trial copy of the turn, and keeps the result only if the deployer's
+    /// stacks stay within their memory quota.
     private static Response applyWithinShare(
             Command.OfUser request, Turn turn, Voters members, UnclaimedVolumes unclaimed) {
         Turn trial = turn.trial();
@@ -47,12 +50,14 @@ public final class Control {
         return response;
     }
 
+    /// Rejects a repeated command or invalid labels, and otherwise passes the command to the matching handler.
     private static Response validateAndDispatch(Command command, Turn turn, Voters members, UnclaimedVolumes unclaimed) {
         return CommandRetries.checkNotRemoved(command, turn.view())
                 .or(() -> LabelChecks.validate(command, turn.view()))
                 .orElseGet(() -> dispatch(command, turn, members, unclaimed));
     }
 
+    /// Calls the handler for the command's type. Authorizes a non-admin user's command first.
     private static Response dispatch(Command command, Turn turn, Voters members, UnclaimedVolumes unclaimed) {
         return switch (command) {
             case Command.CreateCluster create -> ClusterControl.create(create, turn);

@@ -21,13 +21,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// Checks a service's settings beyond Docker's specification.
+/// Validates the service settings that Panal adds to Docker's service spec: schedules, dependencies, hooks and
+/// host options.
 final class ExtensionChecks {
     private static final List<String> PID_MODES = List.of("", "host");
     private static final List<String> IPC_MODES = List.of("", "host", "none", "private", "shareable");
 
     private ExtensionChecks() {}
 
+    /// Returns the first error in the service's extended settings; empty if the settings are valid.
     static Optional<String> validate(ServiceSpec spec, View view) {
         ServiceExtensions extensions = spec.extensions();
         if (extensions.schedule().isPresent()
@@ -46,8 +48,8 @@ final class ExtensionChecks {
                                 .orElse(new TreeSet<>()))));
     }
 
-    /// Services that wait for each other would never start. If a service does not exist yet, the check happens
-    /// when it is created.
+    /// Returns an error message if the service's dependencies form a cycle, in which no service would ever start.
+    /// A dependency that does not exist yet is checked on creation.
     private static Optional<String> findDependencyCycle(String name, ServiceExtensions extensions, View view) {
         NavigableMap<String, String> reachedFrom = new TreeMap<>();
         Deque<String> open = new ArrayDeque<>();
@@ -84,7 +86,10 @@ final class ExtensionChecks {
         return String.join(" depends on ", path);
     }
 
-    /// The leader compares the labels with what the log has stored of them in a revision, so both must be equal.
+    /// Returns an error message if the extensions do not survive a serialization round trip.
+    ///
+    /// The leader compares the labels with the copy that the Raft log has stored in a revision, so both must be
+    /// equal.
     private static Optional<String> checkSerializable(TaskExtensions requested) {
         return Codec.BINARY
                         .read(Codec.BINARY.write(requested), TaskExtensions.class)

@@ -17,13 +17,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Commands for secrets and configs.
+/// Validates and applies the commands that create, relabel and remove secrets and configs.
 final class FileControl {
     private static final Pattern VALID_NAME = Pattern.compile("^[a-zA-Z0-9]+(?:[a-zA-Z0-9-_.]*[a-zA-Z0-9])?$");
     private static final int NAME_LENGTH_MAX = 64;
 
-    /// Docker's limits (oracle: 605, 619): a secret must be smaller than this many bytes; a config may have at
-    /// most 1000 KiB.
+    /// Docker's size limit for a secret, which must be smaller than this number of bytes. The limit for a config
+    /// is 1000 KiB (oracle: 605, 619).
     private static final long SECRET_BYTES_LIMIT = 512_000;
 
     private static final long CONFIG_BYTES_LIMIT = 1_024_000;
@@ -60,6 +60,7 @@ final class FileControl {
                 });
     }
 
+    /// Returns an error response if a new secret or config has an invalid name or size, or the name is taken.
     private static Optional<Response> validateCreate(String kind, String name, boolean exists, long bytes, long limit) {
         if (name.length() > NAME_LENGTH_MAX || !VALID_NAME.matcher(name).matches()) {
             return Optional.of(
@@ -78,6 +79,7 @@ final class FileControl {
         return base64.length() / 4L * 3 - padding;
     }
 
+    /// Passes a secret or config to `put` for a label update, if the object exists and has the expected version.
     static <T extends Stored<T>> Response relabel(
             String kind, Optional<T> found, Id<T> id, long version, Consumer<T> put) {
         if (found.isEmpty()) {
@@ -90,7 +92,7 @@ final class FileControl {
         return Responses.success(id);
     }
 
-    /// The services whose volumes name a secret as their repository.
+    /// Returns the services that mount a volume whose backup repository is defined by this secret.
     private static Stream<Service> servicesBackedUpTo(Id<?> secret, String name, View view) {
         return view.findSecretReferrers(Kind.VOLUME, name).stream()
                 .filter(volume -> view.repositoryNamed(VolumeSettings.of(volume).repository(), volume.labels())
@@ -123,7 +125,9 @@ final class FileControl {
                 file.flatMap(PrunedFile::of), remove("config", name, command.id(), Kind.CONFIG, turn), turn);
     }
 
-    /// @param name the name of the object to remove; empty if it does not exist
+    /// Deletes a secret or config, unless a service, a backup, a route or a moving address uses the object.
+    ///
+    /// @param name the name of the object to remove; empty if the object does not exist
     private static <T extends Stored<T>> Response remove(
             String kind, Optional<String> name, Id<T> id, Kind<T> table, Turn turn) {
         if (name.isEmpty()) {
@@ -158,7 +162,7 @@ final class FileControl {
         return Responses.success(id);
     }
 
-    /// Finds a secret or config, also one that only a stack's history has.
+    /// Finds a secret or config by ID, including a pruned object that remains only in a stack's history.
     static <T extends Stored<T>> Optional<T> findWithPruned(Kind<T> table, Class<T> type, Id<T> id, View view) {
         return view.table(table)
                 .find(id)
@@ -167,9 +171,9 @@ final class FileControl {
                         .findFirst());
     }
 
-    /// Deletes a file that a user removes from its stack's history too, so that no rollback brings it back.
+    /// Deletes a removed secret or config from the stack's history too, so that no rollback restores the object.
     ///
-    /// @param file empty if it is unknown, or if a deployment prunes it
+    /// @param file the secret or config; empty if unknown, or if pruned by a deployment
     /// @param removal the result of removing the live object
     private static Response deleteCopies(Optional<PrunedFile> file, Response removal, Turn turn) {
         boolean isGone = removal instanceof Response.Done || removal instanceof Response.Missing;

@@ -14,27 +14,32 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Commands for containers that belong to no service but use networks of the swarm.
+/// Attaches standalone containers (guests), which belong to no service, to swarm networks, and detaches such
+/// containers.
 public final class GuestControl {
-    /// Limits what a compromised node can add to the state; a container counts once for each of its networks.
+    /// Limits a node's standalone containers on swarm networks, and thus the state that a compromised node can
+    /// add. A container counts once per network.
     public static final int GUESTS_PER_NODE = 1000;
 
-    /// The memory for the ids and names of one node's containers: about 15 usual names for each of them.
+    /// Limits the heap for the IDs and names of one node's standalone containers. Allows about 15 typical names
+    /// per container.
     private static final int BYTES_PER_NODE = 2 << 20;
 
-    /// What a text takes in memory beside its characters.
+    /// The estimated heap size of a string, excluding the characters.
     private static final int STRING_OVERHEAD_BYTES = 64;
 
     private GuestControl() {}
 
-    /// The memory that a container's texts take. In a message, a short name has a twentieth of that.
+    /// Estimates the heap size of a container's IDs and names. In a message, a short name takes only a twentieth
+    /// of that size.
     private static long estimateHeapBytes(Id<Guest> id, String container, List<String> names) {
         return Stream.concat(Stream.of(id.value(), container), names.stream())
                 .mapToLong(text -> STRING_OVERHEAD_BYTES + 2L * text.length())
                 .sum();
     }
 
-    /// Allocates addresses immediately, or refuses. A container that already has addresses keeps them.
+    /// Attaches a standalone container to a swarm network: allocates the addresses immediately, or rejects the
+    /// command. An already attached container keeps the same addresses.
     static Response attach(Command.HostGuest command, Turn turn) {
         if (turn.view().nodes().find(command.node()).isEmpty()) {
             return Responses.notFound("node", command.node());
@@ -101,6 +106,8 @@ public final class GuestControl {
         return address.isEmpty() || guest.attachment().addresses().getFirst().startsWith(address + "/");
     }
 
+    /// Returns the response for a failed allocation: the network is full, or the requested address is taken or
+    /// outside the subnets.
     private static Response allocationError(Command.HostGuest command, Network network, Allocator allocator) {
         if (command.address().isEmpty()) {
             return new Response.Unavailable(allocator.networkFullMessage(network));
@@ -115,7 +122,7 @@ public final class GuestControl {
                         .formatted(command.address()));
     }
 
-    /// A node can remove only its own containers.
+    /// Detaches standalone containers from swarm networks. Ignores containers that are not on the requesting node.
     static Response detach(Command.DropGuests command, Turn turn) {
         for (Id<Guest> id : command.ids()) {
             turn.view()
@@ -127,7 +134,7 @@ public final class GuestControl {
         return Responses.success(command.node());
     }
 
-    /// Removes all containers of a node that is gone.
+    /// Deletes the network attachments of all standalone containers on a node that is gone.
     public static void detachAll(Id<Node> node, Turn turn) {
         for (Guest guest : List.copyOf(turn.view().guestsOn(node))) {
             turn.delete(Kind.GUEST, guest.id());

@@ -22,18 +22,20 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Refuses a change that brings a wrong label of Panal into the state.
+/// Rejects a command that would store an invalid `io.panal.*` label.
 ///
-/// An error that is stored already is a problem, and must not keep anybody from scaling or draining. Only the
-/// deployment of a file, which states all labels anew, is refused for it.
+/// An invalid label that is already stored is reported as a problem, and must not block scaling or draining. Such
+/// a label fails only the deployment of a compose file, which restates all labels.
 final class LabelChecks {
     private LabelChecks() {}
 
-    /// Two mounts of a volume that contradict each other.
+    /// A contradiction between the labels of two mounts of the same volume.
     ///
-    /// @param isRefused false if it is stored already, or if the other service may be about to get the same change
+    /// @param isRefused whether the conflict fails the request; false if the conflict is already stored, or if the
+    ///     other service may be about to get the same change
     record Conflict(String message, boolean isRefused) {}
 
+    /// Returns an error response for the first invalid label that the command would introduce.
     static Optional<Response> validate(Command command, View view) {
         return addedErrors(command, view).stream().findFirst().map(error -> Responses.invalid(error.message()));
     }
@@ -82,9 +84,10 @@ final class LabelChecks {
         return deployment.filter(run -> !run.id().isEmpty()).isPresent();
     }
 
-    /// Judges the settings that a service's volumes would have together with their other mounts.
+    /// Returns the contradictions between the volume labels of a service and of the other mounts of the same
+    /// volumes.
     ///
-    /// @param view before the request
+    /// @param view the cluster state before the request
     static List<Conflict> findConflicts(Service next, View view) {
         List<Conflict> conflicts = new ArrayList<>();
         if (next.spec().mounts().stream().noneMatch(mount -> LabelErrors.hasSettings(mount.volumeLabels()))) {
@@ -106,6 +109,7 @@ final class LabelChecks {
         return conflicts;
     }
 
+    /// Returns the contradiction between two services' labels for the same volume, if any.
     private static Optional<Conflict> findConflict(Service next, List<VolumeUse> uses, Service other, View view) {
         String volume = uses.getFirst().name();
         List<VolumeUse> others = storedUses(volume, other, view);
@@ -126,7 +130,10 @@ final class LabelChecks {
                 });
     }
 
-    /// Clients send a file's services one by one, so a label of a shared volume has two values in between.
+    /// Returns true if the deployment that updates `next` may still update `other`.
+    ///
+    /// Clients send a compose file's services one by one, so a label of a shared volume temporarily has two
+    /// values.
     private static boolean mayBeUpdatedLater(Service other, Service next) {
         Deployment run = next.deployment().orElseThrow();
         return other.deployment().filter(run::isSameAs).isEmpty()

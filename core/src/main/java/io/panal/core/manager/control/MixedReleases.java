@@ -18,23 +18,28 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Refuses commands that some nodes of the swarm are too old to understand.
+/// Rejects commands that need a newer Panal release than some nodes of the swarm run, as during a rolling upgrade.
 public final class MixedReleases {
-    /// A leader or a node of 0.2.0 would pass over these, and so break their promise.
+    /// The service labels that a leader or node of release 0.2.0 would silently ignore, breaking the labels'
+    /// guarantees.
     private static final List<Setting<?>> LABELS_SINCE_0_3 =
             List.of(Label.MAX_UNAVAILABLE, Label.PRE_STOP, Label.UPDATE_MAX_5XX, Label.BACKUP_CHECK_ANYWHERE);
 
+    /// The suffix of the error for a user update, which lists the grants that every deployer needs before release
+    /// 0.3.1.
     private static final String ALL_GRANTS_HINT = Grant.LEGACY_DEFAULTS.stream()
             .map(Grant::word)
             .collect(Collectors.joining(",", ". Before 0.3.1, each deployer needs `--grant ", "`"));
 
     private MixedReleases() {}
 
-    /// The manager that received the request calls this, because an older leader would ignore the fields that it
-    /// does not know.
+    /// Returns an error response if any node runs a release that is too old for the command.
     ///
-    /// @param command or any other value for the log or the orders
-    /// @return empty if all nodes can read it
+    /// The manager that received the request calls this method, because an older leader would ignore unknown
+    /// fields.
+    ///
+    /// @param command a command, or any other value for the Raft log or the nodes' orders
+    /// @return empty if all nodes can read the value
     public static Optional<Response> checkSupported(Object command, View view) {
         return (limitsCopyNodes(command) ? Optional.of(CopyNodes.RELEASE) : Release.neededBy(command))
                 .or(() -> findServiceSpec(command).map(ServiceSpec::extensions).flatMap(Release::neededBy))
@@ -49,7 +54,7 @@ public final class MixedReleases {
                                         + (command instanceof Command.PutUser ? ALL_GRANTS_HINT : ""))));
     }
 
-    /// The command in a form that a leader of release 0.2.0 carries out without a loss.
+    /// Returns the command in a form that a leader of release 0.2.0 applies without losing data.
     public static Command toBackwardCompatible(Command command, View view) {
         if (command instanceof Command.UpdateCluster update && view.cluster().isPresent()) {
             Cluster.ClusterSpec spec = view.cluster().get().backups().addAuthorLabel(update.spec());
@@ -58,8 +63,8 @@ public final class MixedReleases {
         return command;
     }
 
-    /// The spec that a command stores. Its labels must be read, because [Release#neededBy] does not look into
-    /// them.
+    /// Returns the service spec of a create or update command; empty for any other value. The spec's labels need a
+    /// separate release check, because [Release#neededBy] does not parse labels.
     public static Optional<ServiceSpec> findServiceSpec(Object command) {
         return switch (command) {
             case Command.CreateService create -> Optional.of(create.spec());
@@ -69,6 +74,7 @@ public final class MixedReleases {
         };
     }
 
+    /// Returns true if the command sets the label that restricts which nodes may hold copies of a volume.
     private static boolean limitsCopyNodes(Object command) {
         Stream<Map<String, String>> labels = command instanceof Command.UpdateCluster update
                 ? Stream.of(update.spec().labels())
@@ -77,6 +83,7 @@ public final class MixedReleases {
                 map -> !map.getOrDefault(Label.VOLUME_COPY_NODES.key(), "").isEmpty());
     }
 
+    /// Returns true if the spec uses a fence, a standby or another label that release 0.2.0 does not support.
     private static boolean hasNewLabel(ServiceSpec spec) {
         return spec.isFenced()
                 || StandbyChecks.hasStandby(spec)

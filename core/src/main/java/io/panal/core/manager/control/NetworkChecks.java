@@ -13,17 +13,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Checks the settings of a new network against the cluster's state.
+/// Validates the spec of a new network against the cluster state.
 final class NetworkChecks {
     private static final String PREDEFINED_LABEL = "com.docker.swarm.predefined";
     private static final String MTU_OPTION = "com.docker.network.driver.mtu";
     private static final int MTU_MIN = 68;
     private static final int IPV6_MTU_MIN = 1280;
     private static final int MTU_MAX = 65_535;
-    /// Each packet is encrypted into a buffer that has room for a jumbo frame.
+    /// Limits the MTU of an encrypted overlay, because each packet is encrypted into a buffer that is sized for a
+    /// jumbo frame.
     private static final int ENCRYPTED_MTU_MAX = 9000;
 
-    /// The number of bytes that the tunnel between nodes adds to a packet: 50, or 107 with encryption.
+    /// The bytes that the VXLAN tunnel between nodes adds to a packet: 50, or 107 with encryption.
     private static final int TUNNEL_OVERHEAD_BYTES = 50;
 
     private static final int ENCRYPTED_TUNNEL_OVERHEAD_BYTES = 107;
@@ -34,6 +35,7 @@ final class NetworkChecks {
 
     private NetworkChecks() {}
 
+    /// Returns an error response for the first invalid setting of a new network; empty if the spec is valid.
     static Optional<Response> validate(NetworkSpec spec, View view) {
         return validateName(spec, view)
                 .or(() -> validateDrivers(spec))
@@ -75,8 +77,10 @@ final class NetworkChecks {
                 : Optional.of(new Response.Missing("plugin \"%s\" not found".formatted(spec.driver())));
     }
 
-    /// Nodes have different interfaces and may have different subnets. Therefore each node has its own settings
-    /// for these networks.
+    /// Validates a network that each node creates locally: the spec must use `--config-from`, and have no other
+    /// settings.
+    ///
+    /// Each node needs separate settings, because nodes have different interfaces and may have different subnets.
     private static Optional<Response> validateNodeLocal(NetworkSpec spec) {
         if (spec.configFrom().map(Network.Model::network).orElse("").isEmpty()) {
             return invalid(
@@ -93,6 +97,8 @@ final class NetworkChecks {
                 : Optional.empty();
     }
 
+    /// Rejects the label of predefined networks, a second ingress network, and options that an ingress network
+    /// cannot have.
     private static Optional<Response> validateSpecialNetwork(NetworkSpec spec, View view) {
         if (spec.labels().containsKey(PREDEFINED_LABEL)) {
             return Optional.of(new Response.Refused(
@@ -119,7 +125,7 @@ final class NetworkChecks {
             Optional<Response> refusal = switch (option.getKey()) {
                 case MTU_OPTION -> validateMtu(value, spec);
                 case SubnetPools.VXLAN_OPTION -> validateVxlanId(value, view);
-                // `OptionKeys` has decided about the others.
+                // `OptionKeys` has already validated the other options.
                 case String _ -> Optional.empty();
             };
             if (refusal.isPresent()) {
@@ -129,7 +135,8 @@ final class NetworkChecks {
         return Optional.empty();
     }
 
-    /// The option sets the MTU between nodes. Tasks get this value minus the tunnel's overhead.
+    /// Validates the range of the MTU option. The option sets the MTU between nodes; tasks get this value minus
+    /// the tunnel overhead.
     private static Optional<Response> validateMtu(String text, NetworkSpec spec) {
         boolean encrypted = spec.options().containsKey(Network.ENCRYPTED);
         int smallest = (encrypted ? ENCRYPTED_TUNNEL_OVERHEAD_BYTES : TUNNEL_OVERHEAD_BYTES) + (spec.enableIpv6() ? IPV6_MTU_MIN : MTU_MIN);
@@ -156,8 +163,8 @@ final class NetworkChecks {
                                 other.departing() ? ", which was removed but still has tasks that are stopping" : "")));
     }
 
-    /// A subnet must have a size from which addresses can be allocated, must not overlap another one, and must
-    /// contain its range, gateway and auxiliary addresses.
+    /// Validates the requested subnets. Each subnet must have an allocatable size, must not overlap another
+    /// subnet, and must contain the IP range, gateway and auxiliary addresses.
     private static Optional<Response> validateSubnets(NetworkSpec spec, View view) {
         List<Network.Subnet> requestedSubnets = spec.ipam().map(Network.Ipam::config).orElse(List.of());
         List<String> others = new ArrayList<>(SubnetPools.subnets(view, false));
@@ -276,7 +283,8 @@ final class NetworkChecks {
         return Optional.empty();
     }
 
-    /// If the user sets no gateway, it needs one of the free addresses.
+    /// Returns an error response if the auxiliary addresses fill the whole pool. A gateway that the user has not
+    /// set needs a free address.
     private static Optional<Response> checkPoolHasRoom(Network.Subnet config, Subnet pool) {
         long auxiliaryCount = config.auxiliaryAddresses().values().stream()
                 .flatMap(text -> Subnet.parseAddress(text).stream())
@@ -312,7 +320,7 @@ final class NetworkChecks {
         return Optional.empty();
     }
 
-    /// The error for a network that a service still uses.
+    /// Returns the error response for removing a network that a service still uses.
     static Response inUse(Network network, Id<?> service) {
         return network.spec().ingress()
                 ? Responses.failedPrecondition(

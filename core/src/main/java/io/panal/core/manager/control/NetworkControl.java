@@ -10,7 +10,7 @@ import io.panal.core.store.Kind;
 import io.panal.core.store.View;
 import java.util.Optional;
 
-/// Commands for overlay networks.
+/// Validates and applies the commands that create and remove swarm networks.
 final class NetworkControl {
     private NetworkControl() {}
 
@@ -23,8 +23,11 @@ final class NetworkControl {
         return Responses.success(command.id());
     }
 
-    /// A network is in use if a service names it. Tasks that are still stopping do not count, so that `docker
-    /// stack rm` can remove everything at once. They keep their addresses until they have ended.
+    /// Removes a network, unless the network is predefined or in use by a service or a standalone container.
+    ///
+    /// Tasks that are still stopping do not block the removal, so that `docker stack rm` can remove everything at
+    /// once. The network is then only marked as removed, and each task keeps the addresses until the task has
+    /// ended.
     static Response remove(Command.RemoveNetwork command, Turn turn) {
         Optional<Network> found = turn.view().networks().find(command.id()).filter(network -> !network.departing());
         if (found.isEmpty()) {

@@ -13,10 +13,11 @@ import io.panal.core.volume.BackupDependency;
 import java.util.List;
 import java.util.Optional;
 
-/// Commands for nodes: adds, changes, promotes, demotes and removes them.
+/// Validates and applies the commands that add, update, promote, demote and remove nodes.
 final class NodeControl {
     private NodeControl() {}
 
+    /// Adds a joining node to the cluster state. Idempotent: an existing node stays unchanged.
     static Response admit(Command.AdmitNode command, Turn turn) {
         if (turn.view().nodes().find(command.id()).isEmpty()) {
             Node admitted = Node.create(command.id(), command.role(), command.address());
@@ -30,8 +31,10 @@ final class NodeControl {
         return Responses.success(command.id());
     }
 
-    /// A VXLAN device sends packets only to addresses of its own family, so the node would receive no packets from
-    /// other nodes' containers. Only managers count, because a worker can claim any address.
+    /// Returns an error response if a joining node's address is not in the IP family of the managers' addresses.
+    ///
+    /// A VXLAN device sends packets only within one IP family, so the node would receive no packets from
+    /// containers on other nodes. Only managers are compared, because a worker can claim any address.
     private static Optional<Response> validateIpFamily(String address, View view) {
         return view.managers().stream()
                 .filter(node -> !node.isDown())
@@ -60,7 +63,8 @@ final class NodeControl {
         return Responses.success(command.id());
     }
 
-    /// Moves the node's tasks immediately, without waiting for missed heartbeats.
+    /// Marks a node as down because the host is shutting down, so that the tasks move without waiting for missed
+    /// heartbeats.
     static Response onHostShutdown(Command.PartNode command, Turn turn) {
         Optional<Node> node = turn.view().nodes().find(command.id());
         if (node.isEmpty()) {
@@ -73,7 +77,8 @@ final class NodeControl {
         return Responses.success(command.id());
     }
 
-    /// Starts the grace period in which no standby takes over from the node.
+    /// Records a graceful stop of the node's daemon, which starts the grace period in which the node's volumes do
+    /// not fail over to a standby.
     static Response announceStop(Command.AnnounceStop command, Turn turn) {
         Optional<Node> node = turn.view().nodes().find(command.id());
         if (node.isEmpty()) {
@@ -83,7 +88,8 @@ final class NodeControl {
         return Responses.success(command.id());
     }
 
-    /// A manager that leaves stops being a manager, unless the others would lose their majority.
+    /// Marks a node that leaves the swarm as down. A manager is also demoted, unless the other managers would lose
+    /// the quorum.
     static Response onNodeLeft(Command.FarewellNode command, Turn turn, Voters members) {
         Optional<Node> node = turn.view().nodes().find(command.id());
         if (node.isEmpty()) {
@@ -115,13 +121,13 @@ final class NodeControl {
         return Responses.success(command.id());
     }
 
-    /// Why a manager cannot become a worker; empty if it can.
+    /// Returns an error response if the node is the last manager, or if the demotion would break the quorum.
     private static Optional<Response> validateDemotion(Node node, View view, Voters members) {
         long managers = view.managers().size();
         if (managers <= 1) {
             return Optional.of(Responses.failedPrecondition("attempting to demote the last manager of the swarm"));
         }
-        // Managers that were demoted before are about to go too.
+        // Previously demoted managers are about to leave the Raft group too.
         List<Id<Node>> staying = members.nodesExcept(node.id()).stream()
                 .filter(id -> view.nodes().find(id).filter(Node::isManager).isPresent())
                 .toList();
@@ -166,7 +172,7 @@ final class NodeControl {
         if (!command.force() && node.status().state() == Node.State.READY) {
             return Responses.failedPrecondition("node %s is not down and can't be removed".formatted(node.id()));
         }
-        // Their services end the tasks for which this turn has no room. A fenced task ends with its lease.
+        // The orchestrator ends the tasks that do not fit in this turn. A fenced task ends when the lease expires.
         for (Task task : turn.view().tasksOn(node.id())) {
             if (!task.isEnded() && !task.isLeased() && !turn.isFull()) {
                 turn.put(task.markOrphaned(turn.now()));

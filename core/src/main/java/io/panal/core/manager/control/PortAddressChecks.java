@@ -6,12 +6,12 @@ import io.panal.core.store.View;
 import java.util.List;
 import java.util.Optional;
 
-/// Checks the ports that a service publishes on one address.
+/// Validates the ports that a service publishes on a single host IP address.
 final class PortAddressChecks {
     private PortAddressChecks() {}
 
-    /// Refuses an update that loses a port's address, as those of `docker stack deploy` and of tools that rebuild a
-    /// service's ports do.
+    /// Returns an error message if an update would drop a port's host address, and so expose the port on all
+    /// addresses. `docker stack deploy` and tools that rebuild a service's ports send such updates.
     static Optional<String> validateUpdate(ServiceSpec previous, ServiceSpec next) {
         return previous.ports().stream()
                 .filter(port -> !port.address().isEmpty()
@@ -23,7 +23,8 @@ final class PortAddressChecks {
                         .formatted(formatPort(port), port.address(), PortConfig.ALL_ADDRESSES));
     }
 
-    /// A port takes the place of another if it has its number, or its target while the other one is removed.
+    /// Returns true if `port` has no host address and replaces the address-bound port `limited`. A replacement has
+    /// the same number, or the same target port while `limited` is removed.
     private static boolean removesAddressLimit(PortConfig port, PortConfig limited, ServiceSpec previous, ServiceSpec next) {
         boolean isMoved = port.targetPort() == limited.targetPort()
                 && port.protocol() == limited.protocol()
@@ -33,13 +34,14 @@ final class PortAddressChecks {
                 && !previous.ports().contains(port);
     }
 
-    /// The published port, or the target of one whose number the swarm chooses.
+    /// Formats the published port as `80/tcp`. Uses the target port if the swarm chooses the published port.
     private static String formatPort(PortConfig port) {
         return (port.publishedPort() == 0 ? port.targetPort() : port.publishedPort()) + "/"
                 + port.protocol().word();
     }
 
-    /// Only warnings, because nodes report their addresses when they connect, and may get others later.
+    /// Returns a warning for each host address in the ports that no node has reported. An unknown address is no
+    /// error, because nodes report addresses on connecting, and may get more addresses later.
     static List<String> warnings(ServiceSpec spec, View view) {
         return spec.ports().stream()
                 .map(PortConfig::address)

@@ -9,10 +9,12 @@ import io.panal.core.model.Stored;
 import io.panal.core.store.View;
 import java.util.Optional;
 
-/// Finds what a command means for the history of a stack.
+/// Records the effects of commands in the release history of a stack.
 final class ReleaseControl {
     private ReleaseControl() {}
 
+    /// Updates the stack's release history after a command that writes or removes a service, or prunes a secret,
+    /// config or network.
     static void record(Command command, Response response, View before, Turn turn) {
         boolean isDone = response instanceof Response.Done;
         switch (command) {
@@ -36,7 +38,8 @@ final class ReleaseControl {
         }
     }
 
-    /// Returns false if the command's spec names another's stack. Its refusal must not fail that stack's release.
+    /// Returns false if the command's spec names a stack that the user may not deploy. The rejection of such a
+    /// command must not mark that stack's release as failed.
     private static boolean mayWriteHistory(Command.OfUser request, View view) {
         return MixedReleases.findServiceSpec(request).stream()
                 .allMatch(spec -> view.users()
@@ -45,9 +48,11 @@ final class ReleaseControl {
                         .isPresent());
     }
 
+    /// Records a deployment's successful or rejected change of a service. Erases the history when the stack's last
+    /// service is removed outside a deployment.
     private static void recordServiceWrite(ServiceSpec spec, Optional<Deployment> origin, Response response, View before, Turn turn) {
         var writer = new HistoryWriter(Stacks.of(spec.labels()), turn);
-        // Another deployment has won a race, or a repetition has met its first attempt.
+        // Another deployment has won a race, or a retry conflicts with the first attempt.
         boolean isOvertaken = response instanceof Response.OutOfSequence
                 || (response instanceof Response.NameTaken
                         && before.serviceNamed(spec.name())

@@ -39,15 +39,16 @@ import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Returns a stack to a release with ordinary commands, which pass all checks again. They run on trial, so that
-/// one refusal changes nothing.
+/// Rolls a stack back to a recorded release by running ordinary commands, which are all validated again. The
+/// commands run on a trial copy of the turn, so a single rejection leaves the state unchanged.
 final class ReleaseRestore {
-    /// The work that a deployer's rollback may take, in the [HeapSize#values] of the specs that its steps read. A
-    /// rollback is one batch, so it cannot be split.
+    /// Limits the work of a deployer's rollback, measured in the [HeapSize#values] of the specs that the steps
+    /// read. A rollback is one batch, and cannot be split.
     private static final long DEPLOYER_WORK_MAX = 8_000;
 
+    /// Limits the work of an administrator's rollback, measured in [HeapSize#values].
     private static final long ADMINISTRATOR_WORK_MAX = 150_000;
-    /// What a step costs whatever its size.
+    /// The fixed cost of each command of a rollback, which is added to the size-dependent cost.
     private static final long WORK_PER_COMMAND = 30;
 
     private final StackHistory history;
@@ -56,7 +57,7 @@ final class ReleaseRestore {
     private final BiFunction<Command, Turn, Response> commandHandler;
     private final List<String> warnings = new ArrayList<>();
 
-    /// The object that stands for each needed one now, by the recorded id.
+    /// Maps the recorded ID of each required network, secret or config to the current equivalent object.
     private final Map<String, Stored<?>> successors = new TreeMap<>();
 
     private long workLeft;
@@ -69,7 +70,9 @@ final class ReleaseRestore {
         this.workLeft = deployment.isConfined() ? DEPLOYER_WORK_MAX : ADMINISTRATOR_WORK_MAX;
     }
 
-    /// @param commandHandler carries out a command with the caller's rights
+    /// Rolls a stack back to the requested release, or changes nothing and returns the reason.
+    ///
+    /// @param commandHandler the callback that applies one command with the caller's permissions
     static Response apply(
             Command.RollBackStack command,
             Turn turn,
@@ -107,7 +110,10 @@ final class ReleaseRestore {
         };
     }
 
-    /// @return the refusal, here and below; empty if it is done
+    /// Restores a release on the trial turn: provides networks, secrets and configs, removes surplus services, and
+    /// writes the recorded services.
+    ///
+    /// @return the error response, or empty on success, like the other steps of this class
     private Optional<Response> restoreRelease(int number) {
         Optional<StackRelease> release = history.release(number);
         List<Member> members = release.map(history::members).orElse(List.of());
@@ -145,7 +151,10 @@ final class ReleaseRestore {
                 .map(Response.Refused::new);
     }
 
-    /// Repeats refused steps as long as others succeed: a service may need a port that another one releases.
+    /// Applies `step` to all subjects, and retries rejected steps as long as other steps succeed: a service may
+    /// need a port that another service releases.
+    ///
+    /// @return an error response; empty if all steps have succeeded
     private <T> Optional<Response> applyAllWithRetry(List<T> subjects, Function<T, Optional<Response>> step) {
         List<T> refused = new ArrayList<>();
         Optional<Response> refusal = Optional.empty();
@@ -162,7 +171,8 @@ final class ReleaseRestore {
         return refused.size() == subjects.size() ? refusal : applyAllWithRetry(refused.reversed(), step);
     }
 
-    /// Estimates a step's work. The checks of a service also read the services that share its volumes.
+    /// Estimates the cost of a command for the rollback's work limit. Includes the services that share volumes
+    /// with the command's service, because the validation reads those services too.
     private long estimateWork(Command command) {
         View view = trial.view();
         Optional<ServiceSpec> spec = command instanceof Command.RemoveService remove
@@ -180,6 +190,8 @@ final class ReleaseRestore {
         return WORK_PER_COMMAND + size.values() + (size.bytes() >> 9) + ofSharers / 4;
     }
 
+    /// Applies a command to the trial turn, within the work limit. Returns the error response, or empty on
+    /// success.
     private Optional<Response> execute(Command command) {
         workLeft -= estimateWork(command);
         if (workLeft < 0) {
@@ -195,6 +207,8 @@ final class ReleaseRestore {
         return Optional.of(response);
     }
 
+    /// Finds a network, secret or config that the release needs, or recreates the object from the stack's history.
+    /// Returns the error response, or empty on success.
     private Optional<Response> restoreDependency(Need need) {
         View view = trial.view();
         Optional<? extends Stored<?>> present =
@@ -227,7 +241,8 @@ final class ReleaseRestore {
         };
     }
 
-    /// A later version of a file may have got its name.
+    /// Returns an alternative name for a restored secret or config, because a later version may have taken the
+    /// original name.
     private static String fallbackName(Need need) {
         return "%.55s_%.8s".formatted(need.name(), need.id());
     }
@@ -238,6 +253,8 @@ final class ReleaseRestore {
         return next;
     }
 
+    /// Recreates a pruned secret under `name`, unless an identical secret exists. Returns the error response, or
+    /// empty on success.
     private Optional<Response> restore(Secret pruned, String name, Map<String, String> labels) {
         var spec = new Secret.SecretSpec(
                 name,
@@ -257,6 +274,8 @@ final class ReleaseRestore {
         return refusal;
     }
 
+    /// Recreates a pruned config under `name`, unless an identical config exists. Returns the error response, or
+    /// empty on success.
     private Optional<Response> restore(Config pruned, String name, Map<String, String> labels) {
         var spec = new Config.ConfigSpec(
                 name, labels, pruned.spec().data(), pruned.spec().templating());
@@ -268,6 +287,7 @@ final class ReleaseRestore {
         return refusal;
     }
 
+    /// Returns a recorded service spec whose references point to the current networks, secrets and configs.
     private ServiceSpec remapReferences(Member member) {
         if (member.needs().stream()
                 .allMatch(need -> Objects.requireNonNull(successors.get(need.id()))
@@ -304,6 +324,8 @@ final class ReleaseRestore {
                 .map(ObjectNode.class::cast);
     }
 
+    /// Creates or updates a service to match the recorded release. Returns the error response, or empty on
+    /// success.
     private Optional<Response> restoreService(Member member) {
         ServiceSpec spec = remapReferences(member);
         Optional<Deployment> by = Optional.of(deployment.withSharers(
@@ -339,7 +361,8 @@ final class ReleaseRestore {
                         false));
     }
 
-    /// An administrator's rollback does not vouch for what a deployer has written.
+    /// Applies the create or update command for a recorded service. A spec written by a deployer keeps the
+    /// deployer's restrictions, because an administrator's rollback does not approve the spec.
     private Optional<Response> writeService(Member member, Command command) {
         Optional<Response> refusal = execute(command);
         if (refusal.isEmpty() && member.deployment().isConfined() && !deployment.isConfined()) {

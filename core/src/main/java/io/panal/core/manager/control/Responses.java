@@ -4,23 +4,25 @@ import io.panal.core.model.Id;
 import io.panal.core.model.Stored;
 import java.util.List;
 
-/// Answers in the words of Docker's daemon, which include the status of its internal gRPC calls.
+/// Creates responses in the wording of Docker's daemon, which includes the status codes of Docker's internal gRPC
+/// calls.
 public final class Responses {
-    /// Docker's message if there is no leader.
+    /// The response, in Docker's wording, when the swarm has no leader.
     public static final Response.Unavailable NO_LEADER = new Response.Unavailable(
             "rpc error: code = Unknown desc = The swarm does not have a leader. It's possible that"
                     + " too few managers are online. Make sure more than half of the managers are online.");
 
-    /// Responds to a request that may be the cause of a stuck turn, in words on which no client repeats it.
+    /// The response to a request that may have caused the leader to hang. The wording triggers no client's
+    /// automatic retry.
     public static final Response.Unavailable STUCK = new Response.Unavailable(
             "the leader is stuck on this request or on other work, and the request may or may not take effect:"
                     + " run `panal doctor`, and check the result before you repeat it");
 
-    /// Responds to a request that a stuck leader has not accepted.
+    /// The response to a request that a hanging leader has not accepted, and that is therefore safe to retry.
     public static final Response.Unavailable RESIGNING = new Response.Unavailable(
             "the leader is stuck and is giving up its leadership, so this request has changed nothing: try again");
 
-    /// Docker's message if a change is too large for one entry of the log.
+    /// The response, in Docker's wording, when a change is too large for one Raft log entry.
     public static final Response TOO_LARGE = new Response.Unavailable(
             "rpc error: code = Unknown desc = raft: raft message is too large and can't be sent");
 
@@ -30,13 +32,14 @@ public final class Responses {
     public static final Response LOSS_OF_QUORUM =
             failedPrecondition("can't remove member from the raft: this would result in a loss of quorum");
 
-    /// The response to a deployer's command that has waited in vain for its share of the leader's time.
+    /// The response to a deployer's command that timed out in the queue, because the deployer's share of the
+    /// leader's CPU time was used up.
     public static final Response THROTTLED = new Response.Unavailable(
             "this user's requests have used up their share of the leader's time, and this one has changed nothing: send fewer at once, or try again in a few seconds");
 
     private Responses() {}
 
-    /// The version is set after the commit.
+    /// Returns a successful response with version 0. The leader sets the real version after the commit.
     static Response success(Id<?> id) {
         return success(id, 0);
     }

@@ -36,16 +36,18 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Checks the routes of services, and stores their certificates.
+/// Validates the HTTPS routes of services, and stores the routes' TLS certificates.
 final class RouteControl {
-    /// Every node holds all routes and certificates in its orders and in its proxy.
+    /// Limits the routes of a swarm, because every node holds all routes and certificates in the orders and in the
+    /// proxy.
     private static final int ROUTES_MAX = 2000;
 
     private static final List<Integer> PROXY_PORTS = List.of(80, 443);
 
     private RouteControl() {}
 
-    /// Why a service may not have this spec, beside the other services.
+    /// Returns an error message if the spec's routes are invalid, or if the routes or ports 80 and 443 conflict
+    /// with another service.
     static Optional<String> validateService(ServiceSpec spec, Id<Service> self, View view) {
         List<Route> routes = Routes.of(spec, view);
         if (routes.isEmpty()) {
@@ -61,7 +63,11 @@ final class RouteControl {
                 .or(() -> checkRouteConflicts(spec, self, view));
     }
 
-    /// A deployer may have taken a name in the stack before an administrator writes it for something outside.
+    /// Returns an error message if a label newly uses a name that matches both a deployer's object in the stack
+    /// and an object outside.
+    ///
+    /// A deployer may have taken the name in the stack before an administrator uses the name for the outside
+    /// object.
     private static Optional<String> checkAmbiguousNames(ServiceSpec spec, Id<Service> self, View view) {
         List<String> known = view.services().find(self).stream()
                 .flatMap(service -> ambiguousNames(service.spec(), view))
@@ -73,6 +79,8 @@ final class RouteControl {
                         .formatted(name, Stacks.of(spec.labels())));
     }
 
+    /// Returns the secret and auth service names in the labels that also exist with the stack's prefix, as a
+    /// deployer's object.
     private static Stream<String> ambiguousNames(ServiceSpec spec, View view) {
         String prefix = Stacks.of(spec.labels()) + "_";
         return Stream.concat(
@@ -128,7 +136,8 @@ final class RouteControl {
         return services.stream().filter(service -> !service.id().equals(self));
     }
 
-    /// A service's spec, and the one that a failed update would bring back without any check.
+    /// Returns a service's spec, and the spec that the rollback of a failed update would restore without
+    /// validation.
     private static Stream<ServiceSpec> currentAndFallbackSpecs(Service service) {
         return Stream.concat(Stream.of(service.spec()), service.automaticRollbackSpec().stream());
     }
@@ -167,6 +176,8 @@ final class RouteControl {
                 : Optional.empty();
     }
 
+    /// Returns an error message if another service has the same route, or names a different certificate for the
+    /// same host.
     private static Optional<String> checkRouteConflicts(ServiceSpec spec, Id<Service> self, View view) {
         List<Route> routes = Routes.of(spec, view);
         Set<String> hosts = routes.stream().map(Route::host).collect(Collectors.toCollection(TreeSet::new));
@@ -197,6 +208,7 @@ final class RouteControl {
         return Optional.empty();
     }
 
+    /// Returns the client warnings about a service's routes, such as guards that do not cover published ports.
     static List<String> warnings(ServiceSpec spec, View view) {
         RouteClaim served = Routes.resolve(spec, view);
         List<String> warnings = new ArrayList<>(served.warnings());
@@ -211,7 +223,8 @@ final class RouteControl {
         return warnings;
     }
 
-    /// Why the swarm may not have these settings: with Traefik's labels, existing services get routes.
+    /// Returns an error message if the swarm's new HTTPS settings are invalid. Also validates the routes that
+    /// existing services would get from Traefik labels.
     static Optional<String> validateSettings(Cluster next, Turn turn) {
         var settings = new HttpsSettings(next.spec().labels());
         HttpsSettings previous = turn.view().httpsSettings();
@@ -243,7 +256,7 @@ final class RouteControl {
                 .findFirst();
     }
 
-    /// The services whose certificate or passwords are in a secret.
+    /// Returns the services whose routes take a certificate or passwords from this secret.
     static Stream<Service> servicesUsingSecret(Id<?> secret, View view) {
         return Routes.claimants(view).stream()
                 .filter(service -> currentAndFallbackSpecs(service)
@@ -260,7 +273,8 @@ final class RouteControl {
         return Responses.success(Issuer.ID);
     }
 
-    /// Refuses a record that has changed since it was read, so that a former leader overwrites nothing.
+    /// Stores and deletes route certificates. Rejects the command if any certificate has a stale version, so that
+    /// a previous leader overwrites nothing.
     static Response store(Command.StoreCertificates command, Turn turn) {
         boolean isStale = Stream.concat(command.put().stream(), command.gone().stream())
                 .anyMatch(next -> !turn.view()

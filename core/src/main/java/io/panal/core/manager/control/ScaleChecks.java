@@ -12,10 +12,11 @@ import io.panal.core.route.Routes;
 import io.panal.core.store.View;
 import java.util.Optional;
 
-/// Refuses a [ScalePolicy] or a disruption budget that the swarm could not follow.
+/// Rejects an autoscaling policy ([ScalePolicy]) or a disruption budget that the swarm could not honor.
 final class ScaleChecks {
     private ScaleChecks() {}
 
+    /// Returns the first error in the service's autoscaling policy or disruption budget; empty if both are valid.
     static Optional<String> validate(Service service, View view) {
         ServiceSpec spec = service.spec();
         if (!spec.maxUnavailable().equals(spec.settings().find(Label.MAX_UNAVAILABLE))) {
@@ -25,8 +26,10 @@ final class ScaleChecks {
         return validatePolicy(service, view).or(() -> validateDependencies(service, view));
     }
 
-    /// A call by name passes no proxy, so a sleeping service would refuse it. A pair that exists already passes,
-    /// so that its services can still be scaled and updated.
+    /// Returns an error message if a service would newly depend on a service that may scale to zero (sleep).
+    ///
+    /// A connection by DNS name bypasses the proxy, and so fails while the service sleeps. An existing dependency
+    /// is accepted, so that both services can still be scaled and updated.
     private static Optional<String> validateDependencies(Service service, View view) {
         Optional<ServiceSpec> previous = view.services().find(service.id()).map(Service::spec);
         ServiceSpec spec = service.spec();
@@ -74,6 +77,8 @@ final class ScaleChecks {
         return Optional.empty();
     }
 
+    /// Returns an error message if the policy needs a route that the service lacks, or if a service that may scale
+    /// to zero publishes a port.
     private static Optional<String> validateRoutesAndPorts(ServiceSpec spec, ScalePolicy policy, View view) {
         if (policy.countsRequests() && Routes.of(spec, view).isEmpty()) {
             return Optional.of((policy.maySleep()
@@ -109,12 +114,12 @@ final class ScaleChecks {
         return Optional.empty();
     }
 
-    /// Whether an update stops a service that scales by load, or starts a stopped one.
+    /// Returns true if an update stops an autoscaled service, or starts a stopped autoscaled service.
     ///
-    /// Clients send back the count that they have read, so the 0 of a sleeping service is not always meant. In a
-    /// stack's file it only lets a new service begin asleep.
+    /// Clients echo the replica count from an earlier read, so the 0 of a sleeping service is not always
+    /// intentional. In a compose file, 0 only lets a new service start asleep.
     ///
-    /// @param next the service with the update's spec, and its present count
+    /// @param next the service with the update's spec and the current replica count
     static boolean isManualStartOrStop(Service service, Command.UpdateService update, Service next) {
         if (update.spec().scalePolicy().isEmpty()) {
             return false;
@@ -134,7 +139,10 @@ final class ScaleChecks {
                 && (hasReadAnotherCount || (update.isScale() && next.spec().equals(service.spec())));
     }
 
-    /// A stack's file without `replicas` arrives with 1.
+    /// Returns a warning if autoscaling overrides the requested replica count, including `replicas: 0` in
+    /// `docker stack deploy`, or if a sleeping service loses the autoscaling policy.
+    ///
+    /// A count of 1 in a deployment causes no warning, because a compose file without `replicas` arrives with 1.
     static Optional<String> replicaCountWarning(Service previous, Command.UpdateService update, Service stored) {
         ServiceSpec requested = update.spec();
         // Panal's client lists a deployment's services, and warns before it changes anything.

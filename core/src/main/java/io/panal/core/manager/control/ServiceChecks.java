@@ -20,10 +20,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Checks a service's spec against the cluster's state. The API has already checked the spec itself.
+/// Validates a service spec against the cluster state. The API layer has already validated the spec in isolation.
 final class ServiceChecks {
     private ServiceChecks() {}
 
+    /// Returns an error response for the first part of the spec that the cluster state or limits do not allow.
     static Optional<Response> validate(ServiceSpec spec, View view, Limits limits) {
         return validateTaskCount(spec.withScaledCount(Long.MAX_VALUE).mode(), limits)
                 .or(() -> ExtensionChecks.validate(spec, view).map(Responses::invalid))
@@ -37,7 +38,8 @@ final class ServiceChecks {
         return Optional.of(Responses.invalid(reason));
     }
 
-    /// Protects the managers' memory from a typing error in the number of replicas.
+    /// Returns an error response if the service has too many tasks. Protects the managers' memory from a typo in
+    /// the replica count.
     private static Optional<Response> validateTaskCount(Mode mode, Limits limits) {
         long tasks = switch (mode) {
             case Mode.Replicated replicated -> replicated.count();
@@ -81,8 +83,8 @@ final class ServiceChecks {
         return validateHostNetwork(spec, view);
     }
 
-    /// A task in the host's network has no address of its own, so neither published ports nor other networks can
-    /// lead to it.
+    /// Returns an error response if a service on the `host` network also has other networks, ingress ports or
+    /// address-bound ports. Such a task has no IP address to which that traffic could be routed.
     private static Optional<Response> validateHostNetwork(ServiceSpec spec, View view) {
         boolean onHost = Attachments.usesHostNetwork(spec, view);
         if (onHost && spec.ports().stream().anyMatch(port -> !port.address().isEmpty())) {
@@ -119,7 +121,8 @@ final class ServiceChecks {
         return file.isPresent() && file.get().id().value().equals(id);
     }
 
-    /// Finds a template that inserts a file which the service lacks. Its tasks would get an incomplete file.
+    /// Returns an error message if a templated secret or config includes a secret or config that the service
+    /// lacks. The tasks would get an incomplete file.
     private static Optional<String> findIncompleteTemplate(ContainerSpec container, View view) {
         Map<String, StoredFile> templates = new LinkedHashMap<>();
         StoredFile.findAll(container, view).stream()

@@ -31,7 +31,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Commands for services.
+/// Validates and applies the commands that create, update, roll back, remove and rebalance services.
 final class ServiceControl {
     private ServiceControl() {}
 
@@ -54,13 +54,18 @@ final class ServiceControl {
         return validateAndStore(attachDeployment(service, command.deployment(), false, turn), revision, turn, unclaimed);
     }
 
+    /// Returns the service with a record of the deployment that writes the service; unchanged if there is no
+    /// deployment.
     private static Service attachDeployment(Service service, Optional<Deployment> origin, boolean isRollback, Turn turn) {
         return origin.map(deployment -> ServiceBindings.withUpdatedBindings(service, deployment, isRollback, turn.view()))
                 .map(deployment -> VolumeWriters.applyDeployment(service, deployment, turn.view()))
                 .orElse(service);
     }
 
-    /// The names of volumes may contain the service's id, so they are checked last.
+    /// Validates the scaling and volume settings, stores the service and any new revision, and returns the
+    /// response with warnings.
+    ///
+    /// Volumes are validated last, because volume names may contain the service's ID.
     private static Response validateAndStore(Service service, Revisions.Choice revision, Turn turn, UnclaimedVolumes unclaimed) {
         View before = turn.view();
         Optional<String> reason = ScaleChecks.validate(service, before)
@@ -80,13 +85,14 @@ final class ServiceControl {
         return new Response.Done(service.id().value(), 0, warnings);
     }
 
-    /// Returns warnings about what deployers gain through a service.
+    /// Returns warnings about the privileges and access that deployers (non-admin users) gain through a service.
     private static List<String> accessWarnings(ServiceSpec spec, View view) {
         return Stream.concat(PrivilegedServices.warning(spec, view).stream(), NameClaims.warnings(spec, view).stream())
                 .toList();
     }
 
-    /// Refuses a privileged service in a deployer's stack if the client would not show the warning.
+    /// Returns an error response for a new privileged service in a deployer's stack, if the client would not
+    /// display the warning.
     static Optional<Response> validatePrivileges(Command command, View view) {
         return command instanceof Command.CreateService create
                         && view.services().find(create.id()).isEmpty()
@@ -139,7 +145,7 @@ final class ServiceControl {
         var access = new Revisions.ImageAccess(command.registryAuth(), command.managerDigest());
         Revisions.Choice revision = Revisions.forSpec(service.id(), spec, access, turn);
         Service next = rescheduleJob(service.withUpdatedSpec(spec, revision.id()), turn);
-        // A count that is passed over must not take the place of the change that a rollback undoes.
+        // An ignored replica count must not replace the previous spec, which a rollback restores.
         boolean isOnlyCount = !spec.equals(service.spec())
                 && next.spec().equals(service.spec())
                 && revision.id().equals(service.revision());
@@ -158,8 +164,8 @@ final class ServiceControl {
                 : response;
     }
 
-    /// An updated job runs again from the beginning: at the next time of its schedule if it has one, or now if the
-    /// update is forced.
+    /// Returns an updated job prepared to run again from the beginning: at the next scheduled time, or now if the
+    /// job has no schedule or the update is forced. Returns other services unchanged.
     private static Service rescheduleJob(Service service, Turn turn) {
         boolean isForced = service.previousSpec()
                 .filter(previous -> previous.taskTemplate().forceUpdate()
@@ -222,7 +228,7 @@ final class ServiceControl {
         return new Response.Done(service.id().value(), 0, warnings);
     }
 
-    /// The name is free immediately; the tasks stop afterwards.
+    /// Deletes a service. The name is free immediately, and the tasks stop afterwards.
     static Response remove(Command.RemoveService command, Turn turn) {
         if (turn.view().services().find(command.id()).isEmpty()) {
             return Responses.notFound("service", command.id());

@@ -27,15 +27,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// Refuses a standby that the swarm could not keep.
+/// Rejects a request for a standby (a volume's replica on another node) that the swarm could not maintain.
 ///
-/// Only what a request changes is judged: a service must take a new image also while its second node is away.
+/// Only the changes of a request are validated, because a service must accept a new image even while the standby's
+/// node is down.
 final class StandbyChecks {
     private static final int AUTO_FAILOVER_MANAGERS_MIN = 3;
 
     private StandbyChecks() {}
 
-    /// @param revision the service's revision, if that is new
+    /// Returns an error message if a volume's standby has too short an interval or no suitable node, or if the
+    /// swarm has too few managers for automatic failover.
+    ///
+    /// @param revision the service's revision, if the request creates a new revision
     static Optional<String> validate(Service service, Optional<Revision> revision, Turn turn, UnclaimedVolumes disks) {
         if (!hasStandby(service.spec())) {
             return Optional.empty();
@@ -46,7 +50,7 @@ final class StandbyChecks {
         revision.ifPresent(trial::put);
         trial.put(service);
         View view = trial.view();
-        // The volumes of one task are one group, so the answers for the first of them hold for all.
+        // The volumes of one task form one group, so the results for the first volume hold for all.
         List<VolumeUse> uses = mountsWithStandby(service);
         boolean isLost = uses.stream()
                 .flatMap(use -> view.volumeNamed(use.name()).flatMap(volume -> StandbyGroup.of(volume, view)).stream())
@@ -76,7 +80,7 @@ final class StandbyChecks {
         return spec.mounts().stream().anyMatch(mount -> mount.volumeLabels().containsKey(Label.VOLUME_STANDBY.key()));
     }
 
-    /// The first slot stands for all.
+    /// Returns the service's mounts of pinned volumes that request a standby. The first slot represents all slots.
     private static List<VolumeUse> mountsWithStandby(Service service) {
         return VolumeUse.of(service, service.spec().taskTemplate(), 1).stream()
                 .filter(use -> use.isPinned()
@@ -93,6 +97,8 @@ final class StandbyChecks {
                         .orElse(TaskSpec.Resources.NONE));
     }
 
+    /// Returns an error message if the request shortens the standby interval below the duration of the last
+    /// replication round.
     private static Optional<String> validateInterval(String name, VolumeSettings requested, VolumeSettings stored, View view) {
         Duration interval = requested.standbyInterval().orElseThrow();
         if (stored.standbyInterval()
@@ -109,6 +115,8 @@ final class StandbyChecks {
                                 .formatted(copy.took().toSeconds() + 1, interval.toSeconds()));
     }
 
+    /// Returns an error message if no second node suits the volume's services and has enough disk space for the
+    /// standby.
     private static Optional<String> checkStandbyNodeExists(String name, View view, UnclaimedVolumes disks) {
         VolumeClaims.Group group = VolumeClaims.group(name, view);
         List<Volume> volumes = group.volumes(view);
@@ -151,7 +159,8 @@ final class StandbyChecks {
                                         view.nodes().size() < AUTO_FAILOVER_MANAGERS_MIN ? "add a node and " : ""));
     }
 
-    /// Warns if the operator's choice of nodes leaves a service's volumes without a standby.
+    /// Returns a warning if [Label#VOLUME_COPY_NODES] allows no second node, so that the service's volumes get no
+    /// standby.
     static Optional<String> warnOfCopyNodes(Service service, View view) {
         List<VolumeUse> uses = mountsWithStandby(service);
         if (uses.isEmpty()) {
@@ -168,7 +177,8 @@ final class StandbyChecks {
                         .formatted(name, Label.VOLUME_COPY_NODES));
     }
 
-    /// What a standby will not do although the user may expect it.
+    /// Returns warnings about the limits of a service's standby: a data loss limit that would block automatic
+    /// failover, and written host paths that are not replicated.
     static List<String> warnings(Service service) {
         List<String> warnings = new ArrayList<>();
         List<VolumeUse> uses = mountsWithStandby(service);

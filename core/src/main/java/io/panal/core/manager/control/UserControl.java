@@ -16,10 +16,12 @@ import io.panal.core.store.View;
 import io.panal.core.volume.UnclaimedVolumes;
 import java.util.Optional;
 
-/// Commands for users, and the check of a user's own commands.
+/// Applies the commands that store users and the user CA, and authorizes the commands of non-admin users.
 final class UserControl {
     private UserControl() {}
 
+    /// Creates or replaces a user, unless the version is stale or the name or key is taken. Also deletes up to 10
+    /// removed users whose keys have expired.
     static Response put(Command.PutUser command, Turn turn) {
         User user = command.user();
         View view = turn.view();
@@ -49,6 +51,8 @@ final class UserControl {
         return new Response.Done(user.id().value(), 0, PrivilegedServices.warnings(user, view));
     }
 
+    /// Stores the CA for user certificates, or adds hosts to the existing CA. Replaces the key if the command
+    /// names the current certificate.
     static Response put(Command.PutUserAuthority command, Turn turn) {
         turn.put(turn.view()
                 .userCa()
@@ -60,7 +64,8 @@ final class UserControl {
         return Responses.success(UserAuthority.ID);
     }
 
-    /// An object that is gone passes, because its command then fails by itself.
+    /// Returns why a non-admin user may not run a command; empty if the command is permitted. A command on a
+    /// missing object is permitted, because the command fails anyway.
     static Optional<String> authorize(Command.OfUser userCommand, Turn turn, UnclaimedVolumes unclaimed) {
         View view = turn.view();
         Optional<User> user = view.users()
@@ -122,7 +127,8 @@ final class UserControl {
         };
     }
 
-    /// Notes on a new secret that a deployer has chosen its content.
+    /// Marks a secret that a deployer has just created as having deployer-chosen content. Returns `response`
+    /// unchanged.
     static Response markDeployerSecret(Command.OfUser userCommand, Response response, Turn turn) {
         if (userCommand.command() instanceof Command.CreateSecret create && response instanceof Response.Done) {
             turn.view().secrets().find(create.id()).map(Secret::markCreatedByDeployer).ifPresent(turn::put);
@@ -130,7 +136,8 @@ final class UserControl {
         return response;
     }
 
-    /// The others can bring in another volume's data, or send this one's elsewhere.
+    /// Returns true if a deployer may make this kind of volume request. The other kinds can import another
+    /// volume's data, or export this volume's data.
     private static boolean isForDeployers(VolumeRequest request) {
         return switch (request) {
             case VolumeRequest.Move _, VolumeRequest.TakeOver _, VolumeRequest.Cancel _, VolumeRequest.Remove _ -> true;

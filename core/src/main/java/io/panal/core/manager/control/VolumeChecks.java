@@ -29,16 +29,19 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Checks the labels of a service's volumes, and finds what a user should know about them.
+/// Validates the volume mounts and volume labels of a service, and produces warnings for the user.
 final class VolumeChecks {
-    /// A directory's name has at most 255, and a copy that is set aside gets a longer one.
+    /// Limits the name of a pinned volume. A directory name has at most 255 characters, and a copy that is set
+    /// aside gets a longer name.
     static final int NAME_CHARACTERS_MAX = 200;
 
+    /// Limits how many volumes an error lists as still needing to be carried over from Docker.
     private static final int UNCARRIED_NAMED_MAX = 5;
 
     private VolumeChecks() {}
 
-    /// Refuses a promise of backups or moves that the swarm could not keep.
+    /// Returns an error message if the service's volumes are unavailable, or request backups or moves that the
+    /// swarm could not provide.
     static Optional<String> validate(Service service, View view, UnclaimedVolumes unclaimed) {
         return validateNamesAndLabels(service, view)
                 .or(() -> RollbackChecks.refusalDuringRemoval(service, view))
@@ -47,7 +50,8 @@ final class VolumeChecks {
                 .or(() -> checkExternalVolumesExist(service, view, unclaimed));
     }
 
-    /// A service can always be stopped.
+    /// Returns an error message for mounted volumes whose data is still in Docker, and not yet handed over
+    /// (carried) to Panal. Accepts zero replicas, so that a service can always be stopped.
     private static Optional<String> checkCarriedFromDocker(Service service, View view, UnclaimedVolumes unclaimed) {
         if (service.spec().mode() instanceof ServiceSpec.Mode.Replicated mode && mode.count() == 0) {
             return Optional.empty();
@@ -61,7 +65,10 @@ final class VolumeChecks {
                 .reduce((one, other) -> one + "\n" + other);
     }
 
-    /// Both clients give a stack's own volumes its label, and an external one none.
+    /// Returns an error message if a stack deployment newly mounts an external volume that no connected node has.
+    ///
+    /// A volume without the stack label is external, because both `docker` and `panal` label a stack's own
+    /// volumes.
     private static Optional<String> checkExternalVolumesExist(Service service, View view, UnclaimedVolumes unclaimed) {
         if (service.deployment()
                 .filter(deployment -> !deployment.id().isEmpty())
@@ -99,6 +106,7 @@ final class VolumeChecks {
                 .findFirst();
     }
 
+    /// Returns the client warnings about the volumes of a created or updated service.
     static List<String> warnings(Service service, View view) {
         List<String> warnings = new ArrayList<>(StandbyChecks.warnings(service));
         LabelChecks.findConflicts(service, view).stream().limit(1).forEach(conflict -> warnings.add(conflict.message()));
@@ -143,7 +151,8 @@ final class VolumeChecks {
         return warnings;
     }
 
-    /// Warns an administrator whose service ties the volumes of a deployer's service to those of another stack.
+    /// Returns a warning if an administrator's service forces the volumes of a deployer's service onto the same
+    /// node as the volumes of another stack.
     private static Optional<String> warnOfTiedStacks(Service service, View view) {
         if (service.isConfined()) {
             return Optional.empty();
@@ -169,7 +178,8 @@ final class VolumeChecks {
                                 .formatted(service.spec().name(), other.spec().name()));
     }
 
-    /// The data that a service no longer finds where it was.
+    /// Returns warnings about data that the service no longer finds after an update: unmounted volumes, removed
+    /// slots, and changed mount targets or driver options.
     private static List<String> warnOfAbandonedData(Service previous, Service next, View view) {
         List<String> warnings = new ArrayList<>();
         Set<String> kept = VolumeUse.all(next).map(VolumeUse::name).collect(Collectors.toCollection(TreeSet::new));

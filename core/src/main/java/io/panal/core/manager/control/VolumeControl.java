@@ -32,7 +32,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Commands for pinned volumes.
+/// Validates and applies the requests for pinned volumes, such as move, backup, restore, failover and removal.
 final class VolumeControl {
     private VolumeControl() {}
 
@@ -64,7 +64,8 @@ final class VolumeControl {
         };
     }
 
-    /// Returns why a deployer may not touch all that a request reaches; empty if it may.
+    /// Returns an error message if the request would affect a volume or service that the deployer may not change;
+    /// empty if the request is permitted.
     static Optional<String> authorizeAffectedVolumes(String name, VolumeRequest request, Deployer deployer) {
         View view = deployer.view();
         var rights = new VolumeRights(deployer);
@@ -83,14 +84,17 @@ final class VolumeControl {
         });
     }
 
+    /// Returns the stored volume with this name, or a new volume record that is not yet stored.
     private static Volume findOrCreate(String name, Turn turn) {
         return turn.view()
                 .volumeNamed(name)
                 .orElseGet(() -> Volume.create(turn.newId(), name, findLabels(name, turn.view())));
     }
 
-    /// Returns the labels of a volume that is restored. One that only a stack's earlier spec mounts returns to that
-    /// stack, because a deployer's task would be rejected on it after a rollback otherwise.
+    /// Returns the labels for a volume that a restore creates.
+    ///
+    /// A volume that only an earlier spec of a stack mounts gets that stack's label. Otherwise a deployer's task
+    /// that mounts the volume would be rejected after a rollback.
     private static Map<String, String> findLabels(String name, View view) {
         if (!view.mounts().usersOf(name).isEmpty()) {
             return VolumeClaims.labels(name, view);
@@ -109,7 +113,7 @@ final class VolumeControl {
         return isOfOneStack ? Map.of(Deployment.STACK, stacks.getFirst()) : Map.of();
     }
 
-    /// Whether an earlier attempt of the same command has begun this work.
+    /// Returns true if an earlier attempt of the same command has already started the operation with this ID.
     private static boolean isAlreadyStarted(Volume volume, String id) {
         return Stream.of(
                         volume.transfer().map(Volume.Transfer::id),
@@ -150,6 +154,8 @@ final class VolumeControl {
         return startedResponse(move.id());
     }
 
+    /// Starts the restore of a volume and of the request's other volumes. Cancels all parts if any part is
+    /// rejected.
     private static Response restore(Volume volume, VolumeRequest.Restore restore, Turn turn) {
         if (restore.others().isEmpty()) {
             return restore(volume, restore, List.of(), turn);
@@ -168,6 +174,9 @@ final class VolumeControl {
         return startedResponse(restore.id());
     }
 
+    /// Starts the restore of one volume and the companion volumes.
+    ///
+    /// @param together the names of all backups that must be restored together
     private static Response restore(Volume volume, VolumeRequest.Restore restore, List<String> together, Turn turn) {
         View view = turn.view();
         Volume saved = view.volumeNamed(restore.source()).orElse(volume);
@@ -194,6 +203,7 @@ final class VolumeControl {
         return startReplacement(volume, new Replacement(restore.id(), restore.target(), sources), turn);
     }
 
+    /// Starts replacing the volume's data with a local copy that a node has.
     private static Response adopt(Volume volume, VolumeRequest.Adopt adopt, Turn turn) {
         if (volume.isOwnedBy(adopt.node())
                 && volume.name().equals(adopt.copies().get(volume.name()))) {
@@ -208,9 +218,12 @@ final class VolumeControl {
         return startReplacement(volume, new Replacement(adopt.id(), Optional.of(adopt.node()), sources), turn);
     }
 
-    /// @param sources the backups, by the names of the volumes, which all change in one entry of the log
+    /// A request to replace the data of volumes with backups or local copies.
+    ///
+    /// @param sources the backup for each volume name; all these volumes change in one Raft log entry
     private record Replacement(String id, Optional<Id<Node>> target, Map<String, Volume.RestoreSource> sources) {}
 
+    /// Validates a restore or adoption, chooses the target node, and starts a transfer for each volume.
     private static Response startReplacement(Volume volume, Replacement replacement, Turn turn) {
         View view = turn.view();
         if (isAlreadyStarted(volume, replacement.id())) {
@@ -270,6 +283,7 @@ final class VolumeControl {
         return startBackupRun(volume, request, turn);
     }
 
+    /// Starts a backup or a backup check, unless an earlier attempt has started the same run.
     private static Response startBackupRun(Volume volume, BackupRuns.RunRequest request, Turn turn) {
         if (isAlreadyStarted(volume, request.id())) {
             return startedResponse(request.id());
@@ -320,6 +334,8 @@ final class VolumeControl {
                 .formatted(volume.name()));
     }
 
+    /// Abandons the volume's data so that tasks can start on another node, unless a transfer is running or `epoch`
+    /// is stale.
     private static Response forget(Volume volume, long epoch, Turn turn) {
         if (volume.transfer().isPresent() || volume.owner().isEmpty()) {
             return new Response.Conflict(Transfers.obstacle(volume, turn.view()).orElseThrow());

@@ -9,25 +9,26 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// What a user asks of a pinned volume.
+/// An operation that a user requests on a pinned volume, which is a volume bound to one node.
 @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
 public sealed interface VolumeRequest {
-    /// Moves it, and all volumes that share a task with it.
+    /// Moves the volume to another node, together with all volumes that share a task with the volume.
     ///
-    /// @param id the id of the transfer
-    /// @param leavesBinds whether its services may leave writable bind mounts behind
+    /// @param id the ID of the transfer
+    /// @param leavesBinds whether the volume's services may leave writable bind mounts behind
     record Move(String id, Id<Node> target, boolean leavesBinds) implements VolumeRequest {}
 
-    /// Replaces it by a backup. The volume need not exist.
+    /// Replaces the volume's data with a backup. The volume need not exist.
     ///
-    /// @param id the id of the transfer
-    /// @param target if empty, its owner or the best other node
-    /// @param repository the secret's name; if empty, that in the volume's labels
+    /// @param id the ID of the transfer
+    /// @param target the node to restore on; if empty, the volume's owner or the best other node
+    /// @param repository the name of the repository's secret; if empty, the secret in the volume's labels
     /// @param source the name under which the backup was saved
-    /// @param snapshot its id
-    /// @param companions the snapshots of the same moment, by the volumes that are restored with it
-    /// @param isAlone as in [io.panal.core.model.Volume.RestoreSource]
-    /// @param others restores of further volumes, each into its source; all succeed together, or none does
+    /// @param snapshot the ID of the snapshot
+    /// @param companions the snapshots from the same moment, by the name of each volume that is restored as well
+    /// @param isAlone the flag of the same name in [io.panal.core.model.Volume.RestoreSource]
+    /// @param others the restores of further volumes, each into the volume named by `source`; either all succeed
+    ///     or none
     record Restore(
             String id,
             Optional<Id<Node>> target,
@@ -42,51 +43,60 @@ public sealed interface VolumeRequest {
             others = List.copyOf(others);
         }
 
+        /// Returns a copy that restores these further volumes in the same all-or-nothing operation.
         public Restore withOthers(List<Restore> next) {
             return new Restore(id, target, repository, source, snapshot, companions, isAlone, next);
         }
 
-        /// The names under which its snapshots were saved, without those of the others.
+        /// Returns the backup names of the volume and of the companions, excluding the restores in `others`.
         public Stream<String> sources() {
             return Stream.concat(Stream.of(source), companions.keySet().stream());
         }
     }
 
-    /// Replaces it by a copy that a node has. The volume need not exist.
+    /// Replaces the volume's data with a local copy on a node. The volume need not exist.
     ///
-    /// @param id the id of the transfer
-    /// @param copies the names of local volumes, by the volumes that they replace
+    /// @param id the ID of the transfer
+    /// @param copies the name of the local copy, for each volume to replace
     record Adopt(String id, Id<Node> node, Map<String, String> copies) implements VolumeRequest {}
 
-    /// Checks its last good backup.
+    /// Checks the volume's last successful backup.
     ///
-    /// @param command if empty, that in the volume's labels
+    /// @param command the check command; if empty, the command in the volume's labels
     record Verify(String id, String repository, String command) implements VolumeRequest {}
 
-    /// @param id the id of the backup
-    /// @param repository the secret's name; if empty, that in the volume's labels
-    /// @param acceptsSize as in [io.panal.core.model.Volume.Run]
+    /// Starts a backup of the volume.
+    ///
+    /// @param id the ID of the backup
+    /// @param repository the name of the repository's secret; if empty, the secret in the volume's labels
+    /// @param acceptsSize the flag of the same name in [io.panal.core.model.Volume.Run]
     record BackUp(String id, String repository, boolean acceptsSize) implements VolumeRequest {}
 
-    /// Ends its move, restore or backup.
+    /// Cancels the volume's running move, restore or backup.
     record Cancel() implements VolumeRequest {}
 
-    /// Gives its data up, so that its tasks can start on another node.
+    /// Abandons the volume's data, so that the volume's tasks can start on another node.
     ///
-    /// @param epoch the epoch that the user has seen
+    /// @param epoch the ownership epoch that the user has seen; the request fails if the volume has changed nodes
+    ///     since
     record Forget(long epoch) implements VolumeRequest {}
 
-    /// Makes its standby the volume, and so for all volumes that share a task with it.
+    /// Requests a failover: promotes the standby of the volume, and of all volumes that share a task with the
+    /// volume.
     ///
-    /// @param id the id of its outcome
-    /// @param epoch the epoch that the user has seen
+    /// @param id the ID under which the outcome is recorded
+    /// @param epoch the ownership epoch that the user has seen; the request fails if the volume has changed nodes
+    ///     since
     @Since("0.3.0")
     record TakeOver(String id, long epoch) implements VolumeRequest {}
 
-    /// Changes nothing, and succeeds once the leader knows that a node has taken it from Docker, or handed it back.
+    /// Checks that a node has reported taking the volume over from Docker, or handing the volume back. Changes
+    /// nothing, and fails until the leader has that report.
+    ///
+    /// @param isBack whether the volume was handed back to Docker
     @Since("0.3.0")
     record Carried(Id<Node> node, boolean isBack) implements VolumeRequest {}
 
-    /// Deletes it with its files.
+    /// Deletes the volume, including the files.
     record Remove() implements VolumeRequest {}
 }

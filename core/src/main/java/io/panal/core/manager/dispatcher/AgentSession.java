@@ -13,8 +13,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// A session of a node's agent, and the orders that the leader has sent in it.
+/// The leader's state for one connection of a node's agent: the orders sent so far, the acknowledgements, and when
+/// the next orders are due.
 final class AgentSession {
+    /// Limits how often in a row the computation of a node's orders may be interrupted.
     private static final int POSTPONEMENTS_MAX = 3;
 
     private static final int UNACKNOWLEDGED_GENERATIONS_MAX = 64;
@@ -25,16 +27,18 @@ final class AgentSession {
     private final VolumeOrders volumes;
     private int postponements;
 
-    /// The node gets no further orders before this time.
+    /// The earliest time at which the node may be sent further orders.
     private Instant throttledUntil = Instant.EPOCH;
 
+    /// The time at which the orders must be recomputed: the epoch for immediately, or empty if the orders are up
+    /// to date.
     private Optional<Instant> staleAt = Optional.of(Instant.EPOCH);
-    /// The version of the state that the node's orders match.
+    /// The version of the cluster state that the node's last computed orders reflect; -1 before the first orders.
     private long version = -1;
-    /// The generations with network changes that the node has not acknowledged, each with the version of the state
-    /// before it.
+    /// Maps each unacknowledged generation of orders with network changes to the state version before that
+    /// generation.
     private final NavigableMap<Long, Long> unacknowledged = new TreeMap<>();
-    /// The node's tasks that should stop and get no new connections from any node, and since when.
+    /// Maps each of the node's stopping tasks to the time since which no node sends new connections to the task.
     private final NavigableMap<Id<Task>, Instant> drainedSince = new TreeMap<>();
 
     AgentSession(ManagerEvent.SessionOpened opened) {
@@ -43,13 +47,14 @@ final class AgentSession {
         this.volumes = new VolumeOrders(opened.node());
     }
 
-    /// The node's greeting with a later report.
+    /// Returns the session's opening event with a newer membership report.
     ManagerEvent.SessionOpened openedWith(Membership.Report report) {
         return new ManagerEvent.SessionOpened(
                 opened.node(), sessionId(), opened.description(), opened.address(), Optional.of(report));
     }
 
-    /// Counts one more event for which the due orders wait; returns false if they have waited often enough.
+    /// Counts one more postponement of the due orders to the next event. Returns false if the limit of
+    /// postponements is reached.
     boolean tryPostpone() {
         return postponements++ < POSTPONEMENTS_MAX;
     }
@@ -66,29 +71,32 @@ final class AgentSession {
         return opened.session();
     }
 
-    /// The node's orders may have changed.
+    /// Marks the node's orders for recomputation.
     ///
-    /// @param latest the version of the state before the change
+    /// @param latest the version of the cluster state before the change
     void markStale(long latest) {
         version = ordersVersion(latest);
         staleAt = Optional.of(Instant.EPOCH);
     }
 
-    /// There is nothing to send before the state changes.
+    /// Suspends sending orders until the next state change, because the node's registration is not committed yet.
     void awaitRegistration() {
         staleAt = Optional.empty();
     }
 
-    /// Orders that no change has marked as stale match the latest version too.
+    /// Returns the state version that the sent orders reflect. Orders that no change has marked as stale also
+    /// reflect the `latest` version.
     private long ordersVersion(long latest) {
         return lastSent.isPresent() && staleAt.filter(Instant.EPOCH::equals).isEmpty() ? Math.max(version, latest) : version;
     }
 
+    /// Records that the node has applied the network orders up to and including this generation.
     void onAcknowledged(long generation) {
         unacknowledged.headMap(generation, true).clear();
     }
 
-    /// The version of the state that the node's kernel matches. The kernel may already contain later changes.
+    /// Returns the state version that the network configuration in the node's kernel is known to match. The kernel
+    /// may already contain later changes.
     ///
     /// @param latest the version of the committed state
     long appliedVersion(long latest) {
@@ -97,15 +105,15 @@ final class AgentSession {
                 : unacknowledged.firstEntry().getValue();
     }
 
-    /// The node's tasks that should stop but may still get new connections.
+    /// Returns the node's tasks that should stop but may still receive new connections.
     Set<Id<Task>> undrainedTasks() {
         Set<Id<Task>> awaited = new TreeSet<>(tasks.drainingTasks());
         awaited.removeAll(drainedSince.keySet());
         return awaited;
     }
 
-    /// @param now when the leader noticed that the task gets no new connections
-    /// @return since when it gets none
+    /// Records that a stopping task no longer receives new connections, and returns the time at which the leader
+    /// first observed that.
     Instant markDrained(Id<Task> task, Instant now) {
         return drainedSince.computeIfAbsent(task, _ -> now);
     }
@@ -114,7 +122,7 @@ final class AgentSession {
         drainedSince.replaceAll((_, since) -> since.plus(offset));
     }
 
-    /// When to compute the orders: now, later, or only after another event (empty).
+    /// Returns when to compute the node's orders next; empty if only another event can make the orders due.
     Optional<Instant> dueAt() {
         return staleAt.map(at -> at.isAfter(throttledUntil) ? at : throttledUntil);
     }
@@ -123,6 +131,8 @@ final class AgentSession {
         throttledUntil = until;
     }
 
+    /// Compares the desired orders with the last sent orders, and records changed orders as sent.
+    ///
     /// @return the orders to send, with the next generation; empty if nothing has changed
     Optional<Assignments> nextOrders(Assignments desired, long stateVersion) {
         version = ordersVersion(stateVersion);
@@ -157,7 +167,8 @@ final class AgentSession {
         return lastSent;
     }
 
-    /// If a node does not acknowledge anything for a long time, only the first and the last generation are kept.
+    /// Records a generation that the node must acknowledge. If too many generations are unacknowledged, the new
+    /// generation replaces the last entry, which keeps the map bounded.
     private void expectAcknowledgement(long generation) {
         long before = version;
         if (unacknowledged.size() >= UNACKNOWLEDGED_GENERATIONS_MAX) {
@@ -166,7 +177,7 @@ final class AgentSession {
         unacknowledged.put(generation, before);
     }
 
-    /// Whether two sets of orders are the same except for the network.
+    /// Returns true if two sets of orders have the same content, apart from the network.
     private static boolean equalsExceptNetwork(Assignments one, Assignments other) {
         return one.tasks().equals(other.tasks())
                 && one.volumes().equals(other.volumes())

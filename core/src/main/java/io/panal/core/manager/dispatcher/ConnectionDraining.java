@@ -14,19 +14,21 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Decides how long tasks that should stop keep running: until no node sends them new connections, or until a node
-/// has not acknowledged this for too long.
+/// Decides how long a task that should stop keeps running: until all nodes have acknowledged sending no new
+/// connections to the task, or until a timeout.
 ///
-/// Nodes that are down do not matter. A node without a session does if it is not down, because its kernel may
-/// still send connections while its daemon is stopped.
+/// Nodes that are down are ignored. A node that is up but has no session counts, because the kernel may still
+/// forward connections while the daemon is stopped.
 final class ConnectionDraining {
     private final View view;
     private final Endpoints endpoints;
     private final Map<Id<Node>, AgentSession> sessions;
     private final Limits limits;
+    /// Caches, per network, the state version that all nodes have applied.
     private final NavigableMap<Id<Network>, Long> appliedVersions = new TreeMap<>();
 
-    /// For one state and its acknowledgements. Create a new instance for each use.
+    /// Creates an instance for one cluster state and the current acknowledgements. Results are cached, so each use
+    /// needs a new instance.
     ConnectionDraining(View view, Endpoints endpoints, Map<Id<Node>, AgentSession> sessions, Limits limits) {
         this.view = view;
         this.endpoints = endpoints;
@@ -34,6 +36,9 @@ final class ConnectionDraining {
         this.limits = limits;
     }
 
+    /// Returns when a task may stop: a grace period after the task has left all load balancers, or at the drain
+    /// timeout if that is earlier.
+    ///
     /// @param session the session of the task's node
     Instant stopTime(Task task, AgentSession session, Moment moment) {
         Instant latest = moment.adjustForClockJumps(task.meta().updatedAt()).plus(limits.drainTimeout());
@@ -44,7 +49,7 @@ final class ConnectionDraining {
         return settled.isBefore(latest) ? settled : latest;
     }
 
-    /// Whether all nodes have acknowledged orders in which the task gets no new connections.
+    /// Returns true if all nodes have acknowledged orders in which the task receives no new connections.
     boolean isDrained(Task task) {
         return task.networksAttachments().stream()
                 .flatMap(attachment -> view.networks().find(attachment.network()).stream())
@@ -53,7 +58,7 @@ final class ConnectionDraining {
                         network -> appliedVersion(network) >= task.meta().version().index());
     }
 
-    /// The version of the state that the kernels of all nodes in a network match.
+    /// Returns the state version that the kernels of all ready nodes in a network have applied.
     private long appliedVersion(Network network) {
         return appliedVersions.computeIfAbsent(
                 network.id(),
@@ -71,6 +76,7 @@ final class ConnectionDraining {
                 .isPresent();
     }
 
+    /// Returns the state version that a node's kernel has applied; -1 if the node has no session.
     private long appliedVersion(Id<Node> node) {
         return Optional.ofNullable(sessions.get(node))
                 .map(session -> session.appliedVersion(view.version()))

@@ -8,15 +8,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Finds hosts without power or network connection: the kernel of a living host answers even if the host is busy.
+/// Detects hosts that have lost power or network connectivity. The kernel of a live host responds even if the host
+/// is busy.
 final class DeadHosts {
     private DeadHosts() {}
 
-    /// If several hosts were asked and none answers any more, this host has probably lost its own connection. Then
-    /// no host counts as dead, and missed heartbeats decide.
+    /// Returns the nodes, not yet marked as down, whose kernels have not responded within the timeout.
     ///
-    /// @param sinceLastResponse how long ago each host's kernel last answered
-    /// @param timeout the time after which a silent host counts as dead
+    /// If several hosts are probed and none responds, the leader has probably lost connectivity. Then no host
+    /// counts as dead, and missed heartbeats decide.
+    ///
+    /// @param sinceLastResponse the time since each host's kernel last responded
+    /// @param timeout the time after which an unresponsive host counts as dead
     static List<Id<Node>> findDead(Map<Id<Node>, Duration> sinceLastResponse, View view, Duration timeout) {
         Map<Id<Node>, Duration> probed = new TreeMap<>(sinceLastResponse);
         probed.keySet()
@@ -32,7 +35,7 @@ final class DeadHosts {
                 .toList();
     }
 
-    /// The hosts that are halfway to counting as dead.
+    /// Returns the nodes whose kernels have not responded for at least half of the timeout.
     static List<Id<Node>> findSuspected(Map<Id<Node>, Duration> sinceLastResponse, Duration timeout) {
         return sinceLastResponse.entrySet().stream()
                 .filter(entry -> entry.getValue().compareTo(timeout.dividedBy(2)) >= 0)

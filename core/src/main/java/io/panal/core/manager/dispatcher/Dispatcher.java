@@ -41,13 +41,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 
-/// Keeps the sessions of nodes: processes their heartbeats and reports, finds silent nodes, and sends each node
-/// its orders.
+/// Manages the nodes' sessions on the leader: processes heartbeats and reports, marks unresponsive nodes as down,
+/// and sends orders (the desired state) to each node.
 public final class Dispatcher {
-    /// The objects whose change may affect the nodes' orders.
+    /// The parts of the nodes' orders that must be recomputed after a state change.
     ///
-    /// @param nodes each with those of its tasks whose orders may have changed
-    /// @param volumes for some of these nodes, the volumes whose orders may have changed
+    /// @param nodes the affected nodes, each with the tasks whose orders may have changed
+    /// @param volumes the volumes whose orders may have changed, for some of these nodes
     /// @param everyNode whether the change affects the orders of all nodes
     public record Invalidation(
             Map<Id<Node>, List<Id<Task>>> nodes,
@@ -58,30 +58,33 @@ public final class Dispatcher {
     private static final String HEARTBEAT_FAILURE_MESSAGE = "heartbeat failure";
     private static final String DAEMON_STOPPED_MESSAGE = "its daemon was stopped";
 
-    /// A new leader allows this time for each node's TLS handshake and reports, because all nodes connect at
-    /// once. It exceeds the default of three heartbeats from 500 nodes on.
+    /// The time that a new leader allows for each node's TLS handshake and reports, because all nodes connect at
+    /// once. From 500 nodes on, the total exceeds the default timeout of three heartbeats.
     private static final Duration RECONNECT_TIME_PER_NODE = Duration.ofMillis(30);
 
-    /// Factor by which the time to reconnect may grow while nodes are still connecting.
+    /// The factor by which a new leader may extend the reconnect timeout while nodes are still connecting.
     private static final int RECONNECT_EXTENSION_FACTOR = 4;
 
+    /// The CPU time after which computing one node's orders is interrupted until the next event.
     private static final Duration ORDERS_CPU_BUDGET = Duration.ofMillis(40);
+    /// The delay before a node's next orders, per task or volume in the last orders.
     private static final Duration SPACING_PER_ORDER = Duration.ofNanos(100_000);
+    /// Caps the number of tasks and volumes that count towards the delay between a node's orders.
     private static final int SPACED_ORDERS_MAX = 3_000;
 
     private final Limits limits;
     private final Map<Id<Node>, AgentSession> sessions = new LinkedHashMap<>();
     private final OrderQueue queue = new OrderQueue();
-    /// The nodes whose orders were due in the last call of [#dispatchOrders], which come first in the next.
+    /// The nodes whose due orders were left over by the last dispatch, and which come first in the next dispatch.
     private final LinkedHashSet<Id<Node>> postponed = new LinkedHashSet<>();
 
-    /// Nodes with tasks that stop when other nodes have acknowledged their orders.
+    /// The nodes with tasks that may stop only after other nodes have acknowledged new network orders.
     private final NavigableSet<Id<Node>> nodesWithDrainingTasks = new TreeSet<>();
 
     private final Map<Id<Node>, Instant> lastContact = new LinkedHashMap<>();
-    /// Nodes whose hosts are dead, according to the last event about their kernels.
+    /// The nodes whose hosts count as dead, according to the last probe of the kernels.
     private final NavigableSet<Id<Node>> dead = new TreeSet<>();
-    /// Nodes whose kernels have missed some answers, and which have sent nothing since.
+    /// The nodes whose kernels have missed some probes, and which have sent no message since.
     private final NavigableSet<Id<Node>> suspected = new TreeSet<>();
 
     private final Inbox inbox = new Inbox();
@@ -93,25 +96,35 @@ public final class Dispatcher {
     private final Endpoints endpoints = new Endpoints(quarantine);
     private final HostChecklists checklists = new HostChecklists(quarantine);
     private Instant lastStallCheck;
+    /// The start of the term, or the end of the leader's last stall. Heartbeat timeouts count from this time at
+    /// the earliest.
     private Instant activeSince;
     private Instant stallEndedAt = Instant.EPOCH;
+    /// The last time at which a node connected for the first time in this term.
     private Instant lastArrival = Instant.EPOCH;
     private ClockJumps jumps = ClockJumps.NONE;
 
-    /// Whether planned stops had cost the swarm its leader before this term; empty until the first turn. Other
-    /// nodes that stopped for the same work could then announce that to nobody.
+    /// Is true if planned stops of managers left the swarm without a leader before this term; empty until the
+    /// first turn. Other nodes that stopped for the same maintenance had no leader to notify.
     private Optional<Boolean> followsPlannedStop = Optional.empty();
 
-    /// The version of the last state for which all affected nodes were marked.
+    /// The version of the last cluster state for which the affected nodes' orders were invalidated.
     private long version = -1;
-    /// Before this time no node can be overdue or orphaned, so there is no need to check.
+    /// The earliest time at which a node can time out or have tasks orphaned. No check is needed before.
     private Instant nextTimeoutCheck = Instant.EPOCH;
 
-    /// @param termStart when this node became the leader; nodes count as silent from then on at the earliest
+    /// Creates a dispatcher that receives heartbeats only as events.
+    ///
+    /// @param termStart the time at which this node became the leader; heartbeat timeouts count from then at the
+    ///     earliest
     public Dispatcher(Limits limits, Instant termStart) {
         this(limits, termStart, Liveness.none());
     }
 
+    /// Creates the dispatcher for one term as leader.
+    ///
+    /// @param termStart the time at which this node became the leader
+    /// @param liveness the source of heartbeats and leases that bypass the manager's mailbox
     public Dispatcher(Limits limits, Instant termStart, Liveness liveness) {
         this.liveness = liveness;
         this.leases = new LeaseGrants(liveness);
@@ -120,8 +133,8 @@ public final class Dispatcher {
         this.activeSince = termStart;
     }
 
-    /// Callers must call this at least once in each heartbeat period. After a longer pause, for example because
-    /// this process was suspended, nodes do not count as silent for the time of the pause.
+    /// Detects a stall of the leader, such as a suspended process, so that the stall does not count towards the
+    /// nodes' heartbeat timeouts. Must be called at least once per heartbeat period.
     public void detectStall(View view, Instant now) {
         if (lastStallCheck.plus(Orders.heartbeatPeriod(view).multipliedBy(2)).isBefore(now)) {
             activeSince = now;
@@ -130,9 +143,9 @@ public final class Dispatcher {
         lastStallCheck = now;
     }
 
-    /// Adjusts all times after a jump of the leader's time.
+    /// Shifts all stored times after a jump of the leader's clock.
     ///
-    /// @param recentJumps the last jumps
+    /// @param recentJumps the latest clock jumps, for interpreting timestamps in the cluster state
     public void onClockJumped(Duration offset, ClockJumps recentJumps) {
         lastStallCheck = lastStallCheck.plus(offset);
         activeSince = activeSince.plus(offset);
@@ -145,6 +158,8 @@ public final class Dispatcher {
         nextTimeoutCheck = Instant.EPOCH;
     }
 
+    /// Starts a node's session, replacing any previous session, and queues the node's registration and first
+    /// orders.
     public void onSessionOpened(SessionOpened event, Instant now) {
         if (!lastContact.containsKey(event.node())) {
             lastArrival = now;
@@ -161,7 +176,9 @@ public final class Dispatcher {
         suspected.remove(node);
     }
 
-    /// @param sinceLastResponse how long ago the kernels of other nodes' hosts last answered
+    /// Updates which hosts count as dead or suspected, from the probes of the nodes' kernels.
+    ///
+    /// @param sinceLastResponse the time since each other node's kernel last responded
     public void onKernelsResponded(Map<Id<Node>, Duration> sinceLastResponse, View view) {
         dead.clear();
         dead.addAll(DeadHosts.findDead(sinceLastResponse, view, limits.kernelTimeout()));
@@ -169,6 +186,7 @@ public final class Dispatcher {
         suspected.addAll(DeadHosts.findSuspected(sinceLastResponse, limits.kernelTimeout()));
     }
 
+    /// Removes a node's session, without marking the node as down. Ignores a stale session.
     public void onSessionClosed(Id<Node> node, String session) {
         if (isCurrent(node, session)) {
             sessions.remove(node);
@@ -176,15 +194,19 @@ public final class Dispatcher {
         }
     }
 
-    /// A daemon that restarts on a busy host may be away longer than a silent node is allowed to be. Its
-    /// containers continue meanwhile, so it gets twice the time.
+    /// Doubles the heartbeat timeout of a node whose daemon is stopping.
+    ///
+    /// A daemon restart on a busy host may take longer than the normal timeout, and the containers keep running
+    /// meanwhile.
     public void onNodePaused(Id<Node> node, String session, View view, Instant now) {
         if (isCurrent(node, session)) {
             lastContact.put(node, now.plus(heartbeatTimeout(view)));
         }
     }
 
-    /// @return whether the session is the node's present one
+    /// Records a node's heartbeat.
+    ///
+    /// @return whether the session is the node's current session; otherwise the heartbeat is ignored
     public boolean onHeartbeat(Id<Node> node, String session, Instant now) {
         boolean isCurrent = isCurrent(node, session);
         if (isCurrent) {
@@ -193,7 +215,8 @@ public final class Dispatcher {
         return isCurrent;
     }
 
-    /// Processes a node's acknowledgement of its network orders. Tasks that waited for it may stop now.
+    /// Records that a node has applied the network orders of a generation. Draining tasks that waited for this
+    /// acknowledgement may now stop.
     public void onNetworkApplied(Id<Node> node, String session, long generation, View view, Instant now) {
         if (!isCurrent(node, session)) {
             return;
@@ -211,6 +234,8 @@ public final class Dispatcher {
         }
     }
 
+    /// Queues a node's task status reports for the next turn. If the queue is full, ends the session of the node
+    /// with the most queued reports.
     public void onTasksReported(Reported event, Instant now) {
         if (!isCurrent(event.node(), event.session())) {
             return;
@@ -227,6 +252,8 @@ public final class Dispatcher {
         }
     }
 
+    /// Records a node's unclaimed volumes and free disk space, and queues the node's volume reports for the next
+    /// turn. Ignores a stale session.
     public void onVolumesReported(ManagerEvent.VolumesReported event) {
         if (isCurrent(event.node(), event.session())) {
             unclaimed.recordVolumes(event.node(), event.reports().unclaimed());
@@ -236,34 +263,39 @@ public final class Dispatcher {
         }
     }
 
+    /// Queues a node's membership report for the next turn. Ignores a stale session.
     public void onMembershipReported(ManagerEvent.MembershipReported event) {
         Optional.ofNullable(sessions.get(event.node()))
                 .filter(session -> session.sessionId().equals(event.session()))
                 .ifPresent(session -> inbox.add(session.openedWith(event.report())));
     }
 
+    /// Returns the nodes' latest reports about local volumes that are not pinned, and about free disk space.
     public UnclaimedVolumes unclaimed() {
         return unclaimed;
     }
 
+    /// Returns the component that grants and expires the leases of fenced tasks.
     public LeaseGrants leases() {
         return leases;
     }
 
+    /// Returns the registry of services that the leader skips because of an exception.
     public Quarantine quarantine() {
         return quarantine;
     }
 
-    /// Ends the session of a node whose message or orders have caused an exception. Its next one begins anew.
+    /// Ends the session, and drops the queued reports, of a node whose message or orders have caused an exception.
+    /// The node's next session starts afresh.
     public void endSessionAfterFailure(Id<Node> node, Throwable failure) {
         quarantine.recordFault("node=" + node, failure);
         inbox.drop(node);
         endSession(node, "the leader has failed on this node's data; its log says why");
     }
 
-    /// Blames all nodes whose reports the failed turn has taken.
+    /// Ends the sessions of all nodes whose reports a failed turn has processed.
     ///
-    /// @return whether there were any
+    /// @return whether the turn had processed any report
     public boolean endSessionsOfFailedTurn(Throwable failure) {
         NavigableSet<Id<Node>> senders = inbox.dropUncommitted();
         senders.forEach(node -> endSessionAfterFailure(node, failure));
@@ -276,17 +308,19 @@ public final class Dispatcher {
                 .ifPresent(pendingSessionEnds::add);
     }
 
+    /// Returns true if `session` is the ID of the node's open session.
     public boolean isCurrent(Id<Node> node, String session) {
         return Optional.ofNullable(sessions.get(node))
                 .filter(known -> known.sessionId().equals(session))
                 .isPresent();
     }
 
+    /// Returns true if no report is queued, and no dead host remains to be marked as down.
     public boolean isIdle() {
         return inbox.isEmpty() && dead.isEmpty();
     }
 
-    /// Adds reports to the draft, and marks silent nodes as down.
+    /// Applies the queued reports and lease changes to the turn's draft, and marks unresponsive nodes as down.
     public void reconcile(Turn turn) {
         turn.recordStallEnd(stallEndedAt);
         turn.setReachableNodes(node -> sessions.containsKey(node) && !suspected.contains(node));
@@ -309,10 +343,13 @@ public final class Dispatcher {
         }
     }
 
-    /// Has room for a batch of its own, because reports may fill every turn of a busy leader. What is left over is
-    /// still overdue in the next turn.
+    /// Marks unresponsive nodes as down, ends expired grace periods, and orphans the tasks of nodes that have been
+    /// down too long.
     ///
-    /// @return whether it has reached the last node
+    /// These changes have a separate quota of one batch size, because reports may fill every turn of a busy
+    /// leader. Remaining nodes are still overdue in the next turn.
+    ///
+    /// @return whether all nodes were checked
     private boolean applyNodeTimeouts(Turn turn) {
         View view = turn.view();
         Duration grace = heartbeatTimeout(view);
@@ -349,7 +386,8 @@ public final class Dispatcher {
         return true;
     }
 
-    /// Counts a heartbeat that still waits behind slow turns, and returns whether it shows that the node is alive.
+    /// Counts a heartbeat that is still queued behind slow turns, and returns true if that heartbeat is recent
+    /// enough to prove the node alive.
     private boolean creditQueuedHeartbeat(Id<Node> node, Duration grace, Instant now) {
         Duration ageMax = dead.contains(node) ? limits.kernelTimeout() : grace;
         Optional<Duration> recent = liveness.heartbeatAge(node).filter(age -> age.compareTo(ageMax) < 0);
@@ -357,7 +395,8 @@ public final class Dispatcher {
         return recent.isPresent();
     }
 
-    /// A node with an expired certificate cannot connect to say so. The note goes if the leader's clock was wrong.
+    /// Sets an expired certificate as the reason why a worker is down, because such a node cannot connect to
+    /// report the expiry. Removes the reason if the leader's clock was wrong.
     private static void recordCertificateExpiry(Node node, Turn turn) {
         Optional<Instant> expiry = node.membership()
                 .report()
@@ -370,19 +409,18 @@ public final class Dispatcher {
         }
     }
 
-    /// The last turn's batch was committed, so its reports are in the state.
+    /// Discards the reports that the last turn has processed, because the turn's batch is committed.
     public void onReportsCommitted() {
         inbox.onCommitted();
     }
 
-    /// The last turn's batch may not have been committed, so the next turn processes its reports again.
+    /// Requeues the reports that the last turn has processed, because the turn's batch may not be committed.
     public void requeueReports() {
         inbox.requeueUncommitted();
         nextTimeoutCheck = Instant.EPOCH;
     }
 
-    /// The last turn's reports are too large for an entry of the log. Ends the sessions of the nodes that sent
-    /// them.
+    /// Drops the last turn's reports, which are too large for a Raft log entry, and ends the senders' sessions.
     public void rejectOversizedReports() {
         inbox.dropUncommitted().forEach(node -> endSession(node, "this node's reports are too large for the log"));
     }
@@ -391,13 +429,16 @@ public final class Dispatcher {
         return Orders.heartbeatPeriod(view).multipliedBy(limits.beatsMissed());
     }
 
+    /// Returns when a node counts as down without a further message. A node that has not connected in this term
+    /// gets extra time to reconnect.
     private Instant heartbeatDeadline(Node node, Duration grace, View view) {
         Instant contact = lastContact.get(node.id());
         Instant since = later(activeSince, jumps.toCurrentClock(node.meta().createdAt()));
         if (contact != null) {
             return later(contact, since).plus(grace);
         }
-        // A leader whose daemon restarts has told only itself (see #paused). A dead manager's kernel is silent sooner.
+        // A restarting leader has announced the pause to no other manager (see #onNodePaused). The kernel probes
+        // detect a dead manager sooner.
         Duration first = node.isManager() ? grace.multipliedBy(2) : grace;
         Duration allowed = RECONNECT_TIME_PER_NODE.multipliedBy(view.nodes().size());
         Instant whileOthersArrive =
@@ -413,13 +454,14 @@ public final class Dispatcher {
         return one.isAfter(other) ? one : other;
     }
 
-    /// The tasks of a host that shuts down keep their connections as long as those of a silent daemon.
+    /// Returns when a host's shutdown counts as complete. Until then, the host's tasks keep existing connections,
+    /// for as long as the tasks of an unresponsive daemon.
     private Instant shutDownAt(Node node, Duration grace) {
         return jumps.toCurrentClock(node.meta().updatedAt()).plus(grace);
     }
 
-    /// Returns the end of a node's grace period. A new leader starts it again, because no node can return to a
-    /// swarm without a leader.
+    /// Returns the end of the grace period after a node's announced stop; [Instant#MAX] if no stop was announced.
+    /// A new leader restarts the period, because no node can return to a swarm without a leader.
     private Instant plannedStopEnd(Node node) {
         return node.status()
                 .stopAnnouncedAt()
@@ -427,11 +469,16 @@ public final class Dispatcher {
                 .orElse(Instant.MAX);
     }
 
+    /// Returns when the tasks of a node that is down become orphaned.
     private Instant orphanedAt(Node node) {
         return jumps.toCurrentClock(node.meta().updatedAt()).plus(limits.orphanedAfter());
     }
 
-    /// @param draftSizeMax changes that the draft may have afterwards, not counting guests
+    /// Marks the tasks of a node that has been down too long as orphaned, and detaches the node's standalone
+    /// containers.
+    ///
+    /// @param draftSizeMax the maximum number of changes in the draft afterwards, not counting standalone
+    ///     containers
     private void orphanTasksIfDue(Node node, Turn turn, int draftSizeMax) {
         if (orphanedAt(node).isAfter(turn.now())) {
             return;
@@ -449,13 +496,15 @@ public final class Dispatcher {
         return task.isAssigned() && !task.isEnded() && !task.isLeased();
     }
 
-    /// When the next node may be overdue or orphaned, or when to call [#detectStall] again.
+    /// Returns the dispatcher's next deadline: the earliest possible node timeout, or the next call of
+    /// [#detectStall].
     public Instant overdueAt(View view) {
         Instant nextStallCheck = lastStallCheck.plus(Orders.heartbeatPeriod(view));
         return nextTimeoutCheck.isBefore(nextStallCheck) ? nextTimeoutCheck : nextStallCheck;
     }
 
-    /// The earliest time at which a node can be overdue or orphaned, unless it is heard again.
+    /// Returns the earliest time at which any node can time out or have tasks orphaned, assuming no further
+    /// message.
     private Instant earliestTimeout(View view, Instant now) {
         Duration grace = heartbeatTimeout(view);
         Instant first = now.plus(grace);
@@ -475,12 +524,12 @@ public final class Dispatcher {
         return first;
     }
 
-    /// When to send orders that were delayed.
+    /// Returns when the next delayed orders are due; empty if no orders are pending.
     public Optional<Instant> ordersAt() {
         return queue.earliestDueAt();
     }
 
-    /// Marks the nodes whose orders may have changed.
+    /// Marks the orders that a committed change affects for recomputation.
     public void invalidateOrders(Invalidation invalidation, View view) {
         markOrdersStale(endpoints.applyChanges(invalidation.networks(), view));
         invalidation.nodes()
@@ -509,7 +558,7 @@ public final class Dispatcher {
         queue.put(node, session.dueAt());
     }
 
-    /// Marks all nodes, because it is unknown what has changed.
+    /// Discards all cached orders and marks every node for recomputation, for use when the changes are unknown.
     public void invalidateAllOrders() {
         endpoints.invalidateAll();
         sessions.values().forEach(session -> session.volumes().invalidateAll());
@@ -518,9 +567,10 @@ public final class Dispatcher {
         sessions.forEach(this::markOrdersStale);
     }
 
-    /// Sends new orders to the nodes whose orders have changed in a committed state.
+    /// Returns the effects that send changed orders to the nodes, based on a committed state, and the effects that
+    /// end sessions.
     ///
-    /// After a node whose orders were costly, the other nodes get theirs at the next call.
+    /// After a node whose orders were expensive to compute, the remaining nodes wait for the next call.
     public List<ManagerEffect> dispatchOrders(View view, Instant now, CpuClock clock) {
         List<ManagerEffect> effects = new ArrayList<>(pendingSessionEnds);
         pendingSessionEnds.clear();
@@ -552,6 +602,8 @@ public final class Dispatcher {
         return effects;
     }
 
+    /// Computes one node's orders, and returns the effect to send the orders, or to end the session of a removed
+    /// node. Returns empty if the orders are unchanged or postponed.
     private Optional<ManagerEffect> dispatchTo(
             Id<Node> id,
             AgentSession session,
@@ -597,8 +649,8 @@ public final class Dispatcher {
         return next.map(orders -> new ManagerEffect.Assign(id, session.sessionId(), orders));
     }
 
-    /// Returns the pause before a node's next orders. A node goes through all of its orders at each change, and its
-    /// leases would wait behind a backlog.
+    /// Returns the minimum delay before a node's next orders. A node processes all orders at each change, and
+    /// lease grants would wait behind a backlog.
     private Duration spacingAfter(Assignments orders) {
         long count = Math.min(
                 SPACED_ORDERS_MAX, orders.tasks().size() + orders.volumes().size());

@@ -16,20 +16,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Computes what each node checks on its host, and caches that until a service's requirements or the node change.
+/// Computes the list of services' host requirements that each node must check. Caches each list until the
+/// requirements or the node change.
 final class HostChecklists {
     private final Quarantine quarantine;
     private final Map<Id<Node>, CachedChecklist> byNode = new LinkedHashMap<>();
     private List<HostRequirements> services = List.of();
     private boolean isStale = true;
 
+    /// A node's checklist, with the version of the node from which the checklist was computed.
     private record CachedChecklist(long nodeVersion, HostChecklist checklist) {}
 
     HostChecklists(Quarantine quarantine) {
         this.quarantine = quarantine;
     }
 
-    /// Notes that the requirements of a service may have changed, or that a node may be gone.
+    /// Marks the cache as stale, because a service's requirements may have changed, or a node may have been
+    /// removed.
     void invalidate() {
         isStale = true;
     }

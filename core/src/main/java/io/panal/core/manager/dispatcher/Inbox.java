@@ -34,10 +34,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/// Reports from nodes that are not in the state yet. Nodes send each report only once, so the inbox keeps it until
-/// it is committed.
+/// Queues the node reports that are not yet in the cluster state. Nodes send each report only once, so the inbox
+/// keeps a report until the commit.
 final class Inbox {
-    /// The texts of a usual report fit into this; a larger one counts as several.
+    /// The size that counts as one report towards the queue limit. The strings of a typical report fit; a larger
+    /// report counts as several.
     private static final int REPORT_BYTES = 256;
 
     private final NavigableMap<Id<Node>, SessionOpened> registrations = new TreeMap<>();
@@ -48,7 +49,7 @@ final class Inbox {
     private final NavigableMap<Id<Node>, List<VolumeReports.Report>> uncommittedVolumeReports = new TreeMap<>();
     private int queuedWeight;
 
-    /// Replaces the node's former reports about volumes.
+    /// Queues a node's volume reports, replacing the node's previously queued volume reports.
     void add(Id<Node> node, List<VolumeReports.Report> latest) {
         volumeReports.put(node, latest);
     }
@@ -64,13 +65,14 @@ final class Inbox {
         }
     }
 
+    /// Returns how much an event's task reports count towards the queue limit.
     private static int weight(Reported event) {
         return event.reports().stream()
                 .mapToInt(report -> Math.toIntExact(Math.ceilDiv(report.bytes(), REPORT_BYTES)))
                 .sum();
     }
 
-    /// The number of waiting reports; a large one counts as several.
+    /// Returns the number of queued task reports, where a large report counts as several.
     int queuedWeight() {
         return queuedWeight;
     }
@@ -79,7 +81,7 @@ final class Inbox {
         return registrations.isEmpty() && reports.isEmpty() && volumeReports.isEmpty();
     }
 
-    /// Adds as many reports to the draft as the turn has room for.
+    /// Applies queued registrations, volume reports and task reports to the draft, until the turn's batch is full.
     void reconcile(Turn turn) {
         onCommitted();
         while (!registrations.isEmpty() && !turn.isFull()) {
@@ -117,14 +119,14 @@ final class Inbox {
         return new Reported(event.node(), event.session(), event.reports().subList(from, to));
     }
 
-    /// The last turn's reports are committed.
+    /// Discards the reports that the last turn has applied, because the changes are committed.
     void onCommitted() {
         uncommittedRegistrations.clear();
         uncommittedReports.clear();
         uncommittedVolumeReports.clear();
     }
 
-    /// The last turn's reports may not be committed; the next turn adds them again.
+    /// Requeues the reports that the last turn has applied, because the changes may not be committed.
     void requeueUncommitted() {
         uncommittedRegistrations.forEach(arrival -> registrations.putIfAbsent(arrival.node(), arrival));
         uncommittedVolumeReports.forEach(volumeReports::putIfAbsent);
@@ -137,7 +139,7 @@ final class Inbox {
 
     /// Drops the last turn's reports, which cannot be stored.
     ///
-    /// @return the nodes that sent them
+    /// @return the nodes that sent the reports
     NavigableSet<Id<Node>> dropUncommitted() {
         NavigableSet<Id<Node>> senders = new TreeSet<>();
         uncommittedRegistrations.forEach(arrival -> senders.add(arrival.node()));
@@ -147,9 +149,7 @@ final class Inbox {
         return senders;
     }
 
-    /// Drops the reports of the node with the most waiting reports.
-    ///
-    /// @return this node
+    /// Drops the task reports of the node with the most queued reports, and returns that node.
     Optional<Id<Node>> dropLargestBacklog() {
         NavigableMap<Id<Node>, Integer> weightByNode = new TreeMap<>();
         reports.forEach(event -> weightByNode.merge(event.node(), weight(event), Integer::sum));
@@ -161,7 +161,7 @@ final class Inbox {
         return largest.map(Map.Entry::getKey);
     }
 
-    /// Drops all that waits of a node.
+    /// Drops the queued registration and all queued reports of a node.
     void drop(Id<Node> node) {
         registrations.remove(node);
         volumeReports.remove(node);
@@ -169,9 +169,10 @@ final class Inbox {
         queuedWeight = reports.stream().mapToInt(Inbox::weight).sum();
     }
 
+    /// Stores the description, address and membership report of a connected node.
     private static void register(SessionOpened arrival, Turn turn) {
         turn.view().nodes().find(arrival.node()).ifPresent(node -> {
-            // A turn applies commands first, so an announcement of this turn is newer than the greeting.
+            // A turn applies commands first, so a stop announced in this turn is newer than the session's opening.
             Optional<Instant> announcedAt = turn.draft().hasChangeFor(node)
                     ? node.status().stopAnnouncedAt().filter(turn.now()::equals)
                     : Optional.empty();
@@ -186,6 +187,8 @@ final class Inbox {
         });
     }
 
+    /// Converts the moving-address part of a report to an older format, if a node runs a release that cannot read
+    /// the new format.
     private static Membership.Report makeReadableByAll(Membership.Report report, View view) {
         return report.addresses()
                 .filter(addresses -> Release.neededBy(addresses)
@@ -196,7 +199,8 @@ final class Inbox {
                 .orElse(report);
     }
 
-    /// An administrator runs what `panal doctor` prints, so a worker writes neither its cures nor commands.
+    /// Removes arbitrary remedies and command markup from an untrusted worker's report, because an administrator
+    /// runs the commands that `panal doctor` prints.
     private static Membership.Report sanitizeWorkerReport(Membership.Report report, Node node, View view) {
         Predicate<String> isHosted = name -> view.serviceNamed(name).stream()
                 .anyMatch(service -> view.tasksOn(node.id()).stream()
@@ -212,7 +216,8 @@ final class Inbox {
                 .toList());
     }
 
-    /// The tasks after the reports so far. Asking the draft after each report would store each task by itself.
+    /// Overlays a view with the task updates from the reports applied so far. Querying the draft after each report
+    /// would index each task separately.
     private record UpdatedTasks(View before, Map<Id<Task>, Task> changed) {
         Optional<Task> find(Id<Task> id) {
             Task known = changed.get(id);
@@ -220,6 +225,7 @@ final class Inbox {
         }
     }
 
+    /// Sanitizes and stores a reported task status. Ignores a task that is not assigned to the reporting node.
     private static void applyTaskReport(Id<Node> node, Report report, UpdatedTasks tasks, Turn turn) {
         Optional<Task> task = tasks.find(report.task())
                 .filter(stored -> stored.nodeId().filter(node::equals).isPresent() && stored.isAssigned());
@@ -233,8 +239,11 @@ final class Inbox {
         });
     }
 
-    /// A wanted task is shut down only with its host. If it may not be repeated, its work has failed; otherwise a
-    /// global service or job would take its node for one without a task.
+    /// Converts a reported `SHUTDOWN` to `FAILED` if the task should be running and has the restart condition
+    /// `none`.
+    ///
+    /// A desired task shuts down only with the host, so work that may not be repeated has failed. Without the
+    /// conversion, a global service or job would treat the node as having no task.
     static TaskStatus failIfNotRestartable(TaskStatus status, Task task, View view) {
         boolean isFinal = status.state() == TaskState.SHUTDOWN
                 && task.isDesired()
@@ -256,7 +265,8 @@ final class Inbox {
                 : status;
     }
 
-    /// A node names a container's image and its local data only until its daemon restarts.
+    /// Copies the stored image digest and local-data flag into a reported status, because a node reports both only
+    /// until the daemon restarts.
     private static TaskStatus withKnownImage(TaskStatus status, Task stored) {
         String digest = stored.status().imageDigest();
         return status.containerStatus()
@@ -266,7 +276,8 @@ final class Inbox {
                 .orElse(status);
     }
 
-    /// Keeps no more ports than the task was ordered to publish: a compromised node could fill the state with them.
+    /// Limits the ports in a reported status to the number that the task should publish, because a compromised
+    /// node could fill the cluster state with ports.
     private static TaskStatus limitReportedPorts(TaskStatus status, Task task, View view) {
         if (status.portStatus().ports().isEmpty()) {
             return status;
@@ -283,14 +294,15 @@ final class Inbox {
                 .toList());
     }
 
-    /// A node's clock may be wrong. Limits the report's time to between the last known report and now.
+    /// Clamps a report's timestamp between the previous report's timestamp and `now`, because the node's clock may
+    /// be wrong.
     private static TaskStatus clampTimestamp(TaskStatus status, Task stored, Instant now) {
         Instant earliest = stored.status().timestamp();
         Instant timestamp = status.timestamp().isBefore(earliest) ? earliest : status.timestamp();
         return status.observedAt(timestamp.isAfter(now) ? now : timestamp);
     }
 
-    /// Whether two reports differ only in their time, so that the second one is redundant.
+    /// Returns true if two statuses differ only in the timestamp, so that the second status is redundant.
     private static boolean equalsIgnoringTime(TaskStatus one, TaskStatus other) {
         return one.state() == other.state()
                 && one.message().equals(other.message())

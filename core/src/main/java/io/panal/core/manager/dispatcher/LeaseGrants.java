@@ -24,15 +24,19 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Grants the leases of fenced tasks, and ends in the state each task whose lease has certainly ended on its host.
+/// Grants the leases without which fenced tasks may not run, and marks a task as ended once the lease has
+/// certainly expired on the task's host.
 ///
-/// A grant is sent when the batch of the turn that took its request is committed, so a quorum has followed this
-/// leader after the request was sent. Therefore a new leader may count each lease from when its log last grew.
+/// A grant is sent only after the turn that processed the request is committed, which proves that a quorum
+/// followed this leader after the request was sent. A new leader may therefore count each lease from the last
+/// append to the Raft log.
 public final class LeaseGrants {
-    /// One entry of the log serves all requests of this time.
+    /// The interval at which lease requests are batched, so that one Raft log entry serves all requests of the
+    /// interval.
     private static final Duration GRANT_INTERVAL = Duration.ofMillis(500);
 
-    /// Limits the credit, so that nodes get most of a lease to find a leader after a long time without one.
+    /// Limits how much leaderless time counts towards the expiry of leases, so that nodes have most of a lease
+    /// period to find the new leader after a long outage.
     private static final Duration ELECTION_CREDIT_MAX = Duration.ofSeconds(6);
 
     private final NavigableMap<Id<Node>, ManagerEvent.LeasesRequested> requests = new TreeMap<>();
@@ -41,20 +45,25 @@ public final class LeaseGrants {
     private final Liveness liveness;
     private Instant nextGrantAt = Instant.EPOCH;
     private Instant nextExpiryCheck = Instant.EPOCH;
+    /// The leaderless time before this term that counts towards the expiry of inherited leases.
     private Duration electionCredit = Duration.ZERO;
 
-    /// Holds the two times at which a lease counts as over.
+    /// The expiry of a lease, without and with a safety margin.
     ///
-    /// @param expected when the task stops if all clocks are right; lost writes are counted up to then
-    /// @param certain when a successor may start
+    /// @param expected the time at which the task stops if all clocks are right; lost writes are counted up to
+    ///     this time
+    /// @param certain the time from which a successor may safely start
     private record LeaseEnd(Instant expected, Instant certain) {
+        /// Computes the expiry of a task's lease from the estimated grant time and the latest possible grant
+        /// time.
         static LeaseEnd of(Task task, Instant grantedAt, Instant grantedBefore) {
             Duration lease = task.hasExtendedLease() ? Fences.PLANNED_STOP_GRACE : Fences.LEASE;
             Duration margin = task.hasExtendedLease() ? Fences.EXTENDED_MARGIN : Fences.MARGIN;
             return new LeaseEnd(grantedAt.plus(lease), grantedBefore.plus(lease).plus(margin));
         }
 
-        /// Returns the end after an interim renewal, which is never an extended one.
+        /// Returns the expiry after an interim renewal, which happens outside a turn and always has the normal
+        /// lease length.
         LeaseEnd renewedAt(Instant at) {
             return new LeaseEnd(
                     Collections.max(List.of(expected, at.plus(Fences.LEASE))),
@@ -70,11 +79,14 @@ public final class LeaseGrants {
         this.liveness = liveness;
     }
 
+    /// Validates a node's lease request, and queues the request for a turn in place of the node's previous
+    /// request.
     public void onRequest(ManagerEvent.LeasesRequested event, View view) {
         validate(event, view).ifPresent(valid -> requests.put(event.node(), valid));
     }
 
-    /// Keeps only what a node says about its tasks, because it may be hostile.
+    /// Reduces an untrusted lease request to the tasks that are assigned to the requesting node and have not
+    /// ended. Returns empty if no task remains.
     static Optional<ManagerEvent.LeasesRequested> validate(ManagerEvent.LeasesRequested event, View view) {
         NavigableMap<Id<Task>, LeaseRequest.Holder> holders = new TreeMap<>();
         for (LeaseRequest.Holder holder : event.request().holders()) {
@@ -95,7 +107,8 @@ public final class LeaseGrants {
         return Optional.of(new ManagerEvent.LeasesRequested(event.node(), event.session(), vetted));
     }
 
-    /// Counts the time of the election towards the leases of earlier leaders. Call it before the first turn.
+    /// Counts the duration of the election towards the expiry of leases that earlier leaders granted. Must be
+    /// called before the first turn.
     public void creditElection(Duration idleTime) {
         electionCredit = Collections.min(List.of(idleTime, ELECTION_CREDIT_MAX));
     }
@@ -104,7 +117,7 @@ public final class LeaseGrants {
         leaseEnds.replaceAll((_, end) -> end.plus(offset));
     }
 
-    /// When a turn is needed.
+    /// Returns when a turn must next grant or expire leases; empty if there are no requests and no fenced tasks.
     public Optional<Instant> wakeAt(View view) {
         if (view.tasksFenced().isEmpty()) {
             return requests.isEmpty() ? Optional.empty() : Optional.of(nextGrantAt);
@@ -112,6 +125,7 @@ public final class LeaseGrants {
         return Optional.of(requests.isEmpty() || nextExpiryCheck.isBefore(nextGrantAt) ? nextExpiryCheck : nextGrantAt);
     }
 
+    /// Grants the queued lease requests, and ends the tasks whose leases have expired, as far as either is due.
     void reconcile(Turn turn) {
         uncommittedGrants.clear();
         if (!requests.isEmpty() && !nextGrantAt.isAfter(turn.now())) {
@@ -127,6 +141,7 @@ public final class LeaseGrants {
         }
     }
 
+    /// Renews the leases in one node's request, and prepares the grant to send after the commit.
     private void grant(ManagerEvent.LeasesRequested event, Turn turn) {
         View view = turn.view();
         List<Id<Task>> renewed = new ArrayList<>();
@@ -163,7 +178,8 @@ public final class LeaseGrants {
                 event.session(), new LeaseGrant(event.request().sentAt(), renewed, released, extended)));
     }
 
-    /// Returns whether a handover needs the task to end although its node may be unable to stop it.
+    /// Returns true if the task's lease must not be renewed, because a volume handover needs the task to end even
+    /// if the node cannot stop the task.
     static boolean isEvicted(Task task, View view) {
         return !task.isDesired()
                 && VolumeClaims.of(task, view).stream()
@@ -172,9 +188,11 @@ public final class LeaseGrants {
                         .anyMatch(handover -> handover.cause() != Handover.Cause.DRAIN);
     }
 
-    /// Returns the task's next [Task.Fence#extendedAt].
+    /// Returns the next value of [Task.Fence#extendedAt]: the send time of the request for an extended lease, or
+    /// empty for a normal lease.
     ///
-    /// Only a task with a pinned volume gets an extended lease: any other can start elsewhere without a loss.
+    /// Only a task with a pinned volume gets an extended lease, because any other task can start elsewhere without
+    /// data loss.
     private static Optional<Duration> findExtension(Task task, LeaseRequest request, View view) {
         Optional<Duration> stored = task.fence().flatMap(Task.Fence::extendedAt);
         if (stored.filter(at -> at.compareTo(request.sentAt()) >= 0).isPresent()) {
@@ -189,6 +207,7 @@ public final class LeaseGrants {
         return isExtended ? Optional.of(request.sentAt()) : Optional.empty();
     }
 
+    /// Ends each fenced task whose lease has certainly expired, and schedules the next check.
     private void expireLeases(Turn turn) {
         View view = turn.view();
         leaseEnds.keySet()
@@ -215,7 +234,8 @@ public final class LeaseGrants {
         }
     }
 
-    /// Returns the end of a lease. If it seems over, interim renewals are either counted or stopped.
+    /// Returns the expiry of a task's lease. If the lease seems expired, either extends the expiry by a recent
+    /// interim renewal, or stops further interim renewals.
     private LeaseEnd updateEnd(Id<Task> task, Turn turn) {
         LeaseEnd known = Objects.requireNonNull(leaseEnds.get(task));
         if (known.certain().isAfter(turn.now())) {
@@ -229,8 +249,8 @@ public final class LeaseGrants {
         return end;
     }
 
-    /// Starts to count a lease that this leader has not granted. Each grant follows a commit, so after a blackout
-    /// the last commit shows how long the task can have written.
+    /// Starts tracking a lease that a previous leader granted. Each grant follows a commit, so after a total
+    /// outage the last commit bounds how long the task can have written.
     private void trackInheritedLease(Task task, Turn turn) {
         Instant grantedAt =
                 turn.draft().base().committedAt().filter(turn.now()::isAfter).orElse(turn.now());
@@ -241,22 +261,23 @@ public final class LeaseGrants {
         }
     }
 
-    /// Ends a task whose lease has certainly ended.
+    /// Marks a fenced task as ended, because the task's lease has certainly expired.
     public static void endExpiredTask(Task task, View view, Turn turn) {
         TaskStatus lapsed = Fences.leaseExpiredStatus(turn.now());
         TaskStatus last =
                 task.status().containerStatus().map(lapsed::withContainer).orElse(lapsed);
         turn.put(task.withReportedStatus(Inbox.failIfNotRestartable(last, task, view)));
-        // The steps of its volumes follow changes of the node.
+        // Rewrites the node, because the volume steps react to node changes.
         task.nodeId().flatMap(view.nodes()::find).ifPresent(turn::put);
     }
 
-    /// Whether the turn must propose its batch even if that is empty.
+    /// Returns true if grants await a commit, so that the turn must propose even an empty batch.
     public boolean needsCommit() {
         return !uncommittedGrants.isEmpty();
     }
 
-    /// The grants to send, now that the last turn's batch is committed.
+    /// Returns the effects that send the last turn's lease grants. Must be called only after that turn's batch is
+    /// committed.
     public List<ManagerEffect> grantsToSend() {
         return List.copyOf(uncommittedGrants);
     }

@@ -6,23 +6,27 @@ import io.panal.core.model.Task;
 import java.time.Duration;
 import java.util.Optional;
 
-/// Tells a turn about the heartbeats and lease renewals that have bypassed the manager's mailbox.
+/// Gives the leader's turn access to the heartbeats and lease renewals that have bypassed the manager's mailbox.
 ///
-/// A turn asks at the moment at which it would give up a node or a task, because its events may be minutes old.
+/// A turn checks here just before marking a node as down or a lease as expired, because the events in the mailbox
+/// may be minutes old.
 public interface Liveness {
-    /// Returns the time since the node's last heartbeat has arrived; empty if none has.
+    /// Returns the time since the node's last heartbeat arrived; empty if no heartbeat has arrived.
     Optional<Duration> heartbeatAge(Id<Node> node);
 
-    /// Returns the time since the task's last interim renewal; empty if it had none.
+    /// Returns the time since the task's last interim lease renewal (a renewal outside a turn); empty if there was
+    /// none.
     ///
-    /// Unless that is less than [LivenessLedger#RENEWAL_VALIDITY], the same atomic step stops further interim
+    /// Unless the result is less than [LivenessLedger#RENEWAL_VALIDITY], atomically stops further interim
     /// renewals, so that the caller may end the task.
     Optional<Duration> stopRenewalsIfExpired(Id<Task> task);
 
-    /// Allows interim renewals again, because the batch that would have ended the task was not committed.
+    /// Allows interim renewals of the task's lease again, because the batch that would have ended the task was not
+    /// committed.
     void resumeRenewals(Id<Task> task);
 
-    /// Returns the liveness of a manager whose mailbox nothing bypasses.
+    /// Returns an instance without heartbeats or renewals, for a manager that receives everything through the
+    /// mailbox.
     static Liveness none() {
         return new LivenessLedger(() -> Duration.ZERO);
     }

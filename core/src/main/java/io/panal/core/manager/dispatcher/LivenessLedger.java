@@ -20,14 +20,16 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/// Records heartbeats as they arrive, and decides on interim renewals: those that the leader's turn is late for.
+/// Records heartbeats on arrival, and renews the leases of fenced tasks when the leader's turn is too slow to do
+/// so (interim renewals).
 ///
-/// An interim renewal changes no object, so it never confirms, lifts or extends a fence. The ledger outlasts terms.
-/// It is not thread-safe, and the views that it gets must be committed and never go back.
+/// An interim renewal changes no stored object, and so never confirms, lifts or extends a fence. The ledger
+/// outlives terms, and is not thread-safe. Each view passed in must be committed, and no older than the previous
+/// view.
 public final class LivenessLedger implements Liveness {
-    /// A task may still act for this long after an interim renewal.
+    /// The time for which a task may still be running after an interim lease renewal, including the safety margin.
     static final Duration RENEWAL_VALIDITY = Fences.LEASE.plus(Fences.MARGIN);
-    /// The turn gets this much time to respond to a request itself.
+    /// The time that a lease request waits for a regular turn before getting an interim renewal.
     private static final Duration TURN_TIMEOUT = Duration.ofSeconds(1);
 
     private final Supplier<Duration> uptime;
@@ -37,21 +39,28 @@ public final class LivenessLedger implements Liveness {
     private final Map<String, PendingRequest> pendingBySession = new TreeMap<>();
     private final Map<String, Duration> newestGrantBySession = new TreeMap<>();
 
-    /// Holds a session's newest request, and since when the session has waited for a grant.
+    /// A session's newest lease request.
+    ///
+    /// @param since the uptime at which the session began to wait for a grant
     private record PendingRequest(LeasesRequested event, Duration since) {}
 
-    /// @param uptime reads the manager's monotonic clock
+    /// Creates an empty ledger.
+    ///
+    /// @param uptime the manager's monotonic clock
     public LivenessLedger(Supplier<Duration> uptime) {
         this.uptime = uptime;
     }
 
+    /// Records the arrival time of a node's heartbeat.
     public void onHeartbeat(Id<Node> node) {
         heartbeats.put(node, uptime.get());
     }
 
+    /// Remembers a lease request, for an interim renewal in case no turn responds in time. Ignores requests for
+    /// extended leases.
     public void onRequest(LeasesRequested event, View view) {
         PendingRequest previous = pendingBySession.remove(event.session());
-        // A daemon that stops would take an interim grant for the refusal of its extended lease.
+        // A stopping daemon would interpret an interim grant as a rejection of the extended lease.
         if (!event.request().isExtended()) {
             Duration since = previous == null ? uptime.get() : previous.since();
             LeaseGrants.validate(event, view)
@@ -59,10 +68,10 @@ public final class LivenessLedger implements Liveness {
         }
     }
 
-    /// Renews the leases that have waited too long for the turn.
+    /// Renews the leases whose requests have waited too long for a turn.
     ///
-    /// @return grants that may be sent only when an entry that is proposed after this call is committed in the
-    ///     view's term. That confirms the leadership, and makes the next leader count the leases from then
+    /// @return the grants, which may be sent only once a Raft entry proposed after this call is committed in the
+    ///     view's term. That commit confirms the leadership, and makes the next leader count the leases from then
     public List<Grant> renewOverdue(View view) {
         Duration now = uptime.get();
         List<Grant> grants = new ArrayList<>();
@@ -91,10 +100,10 @@ public final class LivenessLedger implements Liveness {
         return Optional.of(new Grant(event.session(), leases));
     }
 
-    /// Records a grant of either kind, and returns what to send for it.
+    /// Records a regular or interim grant, and returns the message to send.
     ///
-    /// A node counts a lease from the last grant that it gets. So a grant that a newer one has overtaken loses its
-    /// renewals: after a long turn, they would end the leases at once.
+    /// A node counts a lease from the last received grant. A grant that a newer grant has overtaken is therefore
+    /// sent without renewals: after a long turn, the stale renewals would expire the leases at once.
     public LeaseGrant prepareToSend(Grant grant) {
         LeaseGrant leases = grant.leases();
         Duration newest = newestGrantBySession.getOrDefault(grant.session(), leases.sentAt());
@@ -109,7 +118,7 @@ public final class LivenessLedger implements Liveness {
         return leases;
     }
 
-    /// Forgets ended tasks, removed nodes and closed sessions.
+    /// Removes the entries for ended tasks, removed nodes and closed sessions.
     public void prune(View view, Predicate<String> isSessionOpen) {
         Predicate<Id<Task>> hasEnded =
                 id -> view.tasks().find(id).map(Task::isEnded).orElse(true);

@@ -11,19 +11,25 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/// The nodes whose orders must be computed, by the time at which they are due.
+/// A priority queue of the nodes whose orders must be computed, sorted by due time. Also limits the rate at which
+/// orders are sent.
 final class OrderQueue {
-    /// Under constant load the leader sends a thousand sets of orders a second, each with all changes since the last.
+    /// Limits the leader to 1,000 order messages per second under constant load. Each message contains all changes
+    /// since the node's previous message.
     private static final Duration SEND_INTERVAL = Duration.ofMillis(1);
 
+    /// A queued node, with the time at which the node's orders are due.
     private record Entry(Instant at, Id<Node> node) {}
 
     private final NavigableSet<Entry> byTime =
             new TreeSet<>(Comparator.comparing(Entry::at).thenComparing(Entry::node));
     private final Map<Id<Node>, Entry> byNode = new LinkedHashMap<>();
+    /// The time until which recently sent orders have used up the rate limit.
     private Instant busyUntil = Instant.EPOCH;
 
-    /// @param due replaces the node's former time; empty removes the node
+    /// Schedules or reschedules a node.
+    ///
+    /// @param due the new due time; empty removes the node from the queue
     void put(Id<Node> node, Optional<Instant> due) {
         Optional<Entry> known = Optional.ofNullable(byNode.get(node));
         if (known.map(Entry::at).equals(due)) {
@@ -41,7 +47,7 @@ final class OrderQueue {
         return byTime.isEmpty() ? Optional.empty() : Optional.of(byTime.first().at());
     }
 
-    /// Removes and returns the nodes that are due.
+    /// Removes and returns the nodes whose orders are due at `now`.
     NavigableSet<Id<Node>> takeDue(Instant now) {
         NavigableSet<Id<Node>> due = new TreeSet<>();
         while (!byTime.isEmpty() && !byTime.first().at().isAfter(now)) {
@@ -52,10 +58,13 @@ final class OrderQueue {
         return due;
     }
 
-    /// Counts a set of orders. After a quiet time all nodes get their orders at once; only the next ones wait.
+    /// Counts a sent order message towards the rate limit. After an idle period all nodes get orders at once, and
+    /// only subsequent orders wait.
     ///
-    /// @param nodes how many are connected; a node that connects again and again cannot delay the others further
-    /// @return when the same node may get the next set: after `spacing`, or later if many nodes got orders recently
+    /// @param nodes the number of connected nodes, which caps the delay that a constantly reconnecting node can
+    ///     cause
+    /// @return the earliest time for the same node's next orders: after `spacing`, or later if many nodes got
+    ///     orders recently
     Instant recordSend(Instant now, Duration spacing, int nodes) {
         Instant next = (busyUntil.isAfter(now) ? busyUntil : now).plus(SEND_INTERVAL);
         Instant latest = now.plus(SEND_INTERVAL.multipliedBy(nodes));

@@ -26,12 +26,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// Computes a node's orders from the state.
+/// Computes a node's orders, the complete desired state for that node, from the cluster state.
 final class Orders {
     private static final Duration DEFAULT_HEARTBEAT = Duration.ofSeconds(5);
 
-    /// A shorter period, even if a user sets it, would keep all nodes busy, and short delays would make them count
-    /// as down.
+    /// The minimum heartbeat period, which overrides a user's setting. A shorter period would keep all nodes busy,
+    /// and brief delays would mark nodes as down.
     private static final Duration HEARTBEAT_PERIOD_MIN = Duration.ofMillis(500);
 
     private Orders() {}
@@ -45,7 +45,10 @@ final class Orders {
                 .orElse(DEFAULT_HEARTBEAT);
     }
 
-    /// What the orders of all nodes have in common, in one state.
+    /// The values that the orders of all nodes share, computed once per cluster state.
+    ///
+    /// @param managers the addresses of the managers
+    /// @param generation the newest generation of the Raft log
     record SharedInputs(
             View view,
             PreStartHooks preparation,
@@ -74,6 +77,7 @@ final class Orders {
         }
     }
 
+    /// Assembles a node's complete orders. The generation is 0, and is set on sending.
     static Assignments of(
             Node node,
             SharedInputs common,
@@ -98,12 +102,13 @@ final class Orders {
                 Optional.of(checklist));
     }
 
+    /// Returns the CA certificate and the desired issuer key that nodes must trust.
     private static Assignments.Trust trust(Cluster.RootCa ca) {
         return new Assignments.Trust(
                 ca.caCertificate(), ca.desiredTlsInfo().certIssuerPublicKey());
     }
 
-    /// Empty if it cannot be computed; the task's service is then set aside.
+    /// Returns the order for one task. After an exception, quarantines the task's service and returns empty.
     static Optional<Assignment> assignment(Task task, TaskState desired, SharedInputs common) {
         return common.quarantine().attempt(task.serviceId(), () -> Optional.of(computeAssignment(task, desired, common)));
     }
@@ -155,8 +160,8 @@ final class Orders {
                         .toList();
     }
 
-    /// Nodes do not distinguish jobs from other services: a task that should complete is ordered to run. A task
-    /// that has ended is not started again.
+    /// Returns the desired task state to send to the node. Nodes do not distinguish jobs from other services, so a
+    /// task that should complete is ordered to run. An ended task is never started again.
     static TaskState desiredStateForNode(Task task) {
         if (task.desiredState() == TaskState.COMPLETE) {
             return task.isEnded() ? TaskState.SHUTDOWN : TaskState.RUNNING;

@@ -25,7 +25,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 
-/// The tasks in a node's orders. Computes only those again that have changed, and those that wait to stop.
+/// Caches the task assignments in one node's orders. Recomputes only the tasks that have changed, and the tasks
+/// that are draining connections before a stop.
 final class TaskOrders {
     private static final Comparator<Assignment> BY_TASK = Comparator.comparing(Assignment::task);
 
@@ -33,7 +34,7 @@ final class TaskOrders {
     private final NavigableSet<Id<Task>> staleTasks = new TreeSet<>();
     private final NavigableSet<Id<Task>> drainingTasks = new TreeSet<>();
 
-    /// Only tasks that have networks and have not ended.
+    /// The network attachments of the tasks that have networks and have not ended.
     private final NavigableMap<Id<Task>, List<Task.Attachment>> attachmentsByTask = new TreeMap<>();
 
     private final NavigableSet<Id<Network>> networks = new TreeSet<>();
@@ -45,19 +46,22 @@ final class TaskOrders {
         this.node = node;
     }
 
-    /// These tasks were deleted or have changed, or their service, revision or node has.
+    /// Marks tasks for recomputation, because the task was deleted, or the task, service, revision or node has
+    /// changed.
     void invalidate(Collection<Id<Task>> tasks) {
         if (isCacheValid) {
             staleTasks.addAll(tasks);
         }
     }
 
-    /// Any task may have changed.
+    /// Marks all of the node's tasks for recomputation.
     void invalidateAll() {
         isCacheValid = false;
     }
 
-    /// @param stopTime returns how long a task that should stop keeps running
+    /// Recomputes the assignments of the invalidated and the draining tasks.
+    ///
+    /// @param stopTime the function that returns until when a draining task keeps running
     void update(Orders.SharedInputs common, Instant now, Function<Task, Instant> stopTime) {
         View view = common.view();
         if (isCacheValid && staleTasks.isEmpty() && drainingTasks.isEmpty()) {
@@ -89,7 +93,7 @@ final class TaskOrders {
             boolean stays = needsDraining(task, view) && trackDraining(task, stopTime.apply(task), now);
             Optional<Assignment> next =
                     Orders.assignment(task, stays ? TaskState.RUNNING : Orders.desiredStateForNode(task), common);
-            // A task whose order cannot be computed keeps its previous one, and so keeps running.
+            // If an order cannot be computed, the previous order stays, so the task keeps running.
             next.filter(order -> !contains(order)).ifPresent(put::add);
             if (next.isEmpty() && !task.isDesired()) {
                 gone.add(task.id());
@@ -102,7 +106,8 @@ final class TaskOrders {
         }
     }
 
-    /// Most changes of a task are its node's own reports, which leave the order as it is.
+    /// Returns true if an equal assignment is already cached. Most task changes are the node's own reports, which
+    /// leave the assignment unchanged.
     private boolean contains(Assignment order) {
         int at = Collections.binarySearch(assignments, order, BY_TASK);
         return at >= 0 && assignments.get(at).equals(order);
@@ -112,7 +117,8 @@ final class TaskOrders {
         return task.isAssigned() && task.status().state() != TaskState.ORPHANED;
     }
 
-    /// Whether other tasks of its service take over the connections of a task that should stop.
+    /// Returns true if a task that should stop must first drain: other tasks of the service take over the new
+    /// connections.
     private static boolean needsDraining(Task task, View view) {
         return !task.isDesired()
                 && task.status().state() == TaskState.RUNNING
@@ -122,12 +128,15 @@ final class TaskOrders {
                 && !isAloneAndMoving(task, view);
     }
 
-    /// The only task of a service has no successor before its volume has moved, so waiting would lengthen the stop.
+    /// Returns true if the task is the service's only task, and is being stopped for a volume move. No successor
+    /// can start before the move, so draining would only lengthen the downtime.
     private static boolean isAloneAndMoving(Task task, View view) {
         return VolumeClaims.of(task, view).stream().anyMatch(Volume::isHeld)
                 && VolumeClaims.pinningUses(task, view).stream().noneMatch(VolumeUse::isOfSlot);
     }
 
+    /// Records a draining task that stops at `end`.
+    ///
     /// @return whether the task keeps running for now
     private boolean trackDraining(Task task, Instant end, Instant now) {
         drainingTasks.add(task.id());
@@ -137,22 +146,22 @@ final class TaskOrders {
         return end.isAfter(now);
     }
 
-    /// The assignments, in the order of their ids.
+    /// Returns the node's task assignments, sorted by task ID.
     List<Assignment> assignments() {
         return assignments;
     }
 
-    /// The tasks that should stop and whose connections other tasks take over.
+    /// Returns the tasks that should stop once other tasks have taken over the new connections.
     Set<Id<Task>> drainingTasks() {
         return drainingTasks;
     }
 
-    /// When the next of these tasks stops if nothing else happens.
+    /// Returns when the next draining task must stop, assuming no further event.
     Optional<Instant> nextStop() {
         return nextStop;
     }
 
-    /// The networks of the tasks that have not ended.
+    /// Returns the networks of the node's tasks that have not ended.
     NavigableSet<Id<Network>> networks() {
         return networks;
     }

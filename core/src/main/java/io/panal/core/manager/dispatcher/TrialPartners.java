@@ -22,9 +22,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Collects the orders for the services that run beside those of a checked volume, and notes what is left out.
+/// Collects the orders for the partner services that run alongside a volume's own services during a backup check,
+/// and explains each omission.
 final class TrialPartners {
-    /// A node's orders may have many checks, each with its own copy of these files.
+    /// Limits the total size of the partners' secrets and configs in one backup check. A node's orders may contain
+    /// many checks, each with a separate copy of these files.
     private static final long FILE_CHARACTERS_MAX = 1 << 20;
 
     private final Volume.Run run;
@@ -32,6 +34,7 @@ final class TrialPartners {
     private final Orders.SharedInputs common;
     private final View view;
     private final List<VolumeOrder.Partner> partners = new ArrayList<>();
+    /// The messages that explain which partner services or data the check lacks.
     private final List<String> gaps = new ArrayList<>();
     private long fileCharacters;
 
@@ -42,7 +45,8 @@ final class TrialPartners {
         view = common.view();
     }
 
-    /// A task that is never stored. It has its service's names in each overlay, but no address.
+    /// Creates a task for a trial run, which is never stored. The task has the service's aliases in each overlay,
+    /// but no IP address.
     static Task createTrialTask(Service service, int slot, Id<Node> node, View view) {
         List<Task.Attachment> networks = Attachments.namedBy(service.spec(), view).stream()
                 .map(view.networks()::require)
@@ -56,6 +60,7 @@ final class TrialPartners {
                 .withAllocation(networks, Instant.EPOCH);
     }
 
+    /// Adds a service to the check, or records why the service cannot run on this node.
     void add(Service service) {
         String name = service.spec().name();
         if (!BackupRuns.mayRunPartnerOn(node, service, view)) {
@@ -112,6 +117,7 @@ final class TrialPartners {
         return partners;
     }
 
+    /// Returns the messages that explain which partner services or data the check lacks.
     List<String> gaps() {
         return gaps;
     }

@@ -35,23 +35,25 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Computes a node's orders about volumes from the state.
+/// Computes and caches one node's orders about pinned volumes: ownership, transfers, backups and standbys.
 final class VolumeOrders {
     private final Id<Node> node;
     private final NavigableMap<String, VolumeOrder> byKey = new TreeMap<>();
     private final Map<Id<Volume>, List<VolumeOrder>> byVolume = new LinkedHashMap<>();
-    /// Volumes that have changed, and those in a transfer or backup, whose orders also depend on other objects.
+    /// The volumes whose orders must be recomputed: changed volumes, and volumes in a transfer or backup, whose
+    /// orders also depend on other objects.
     private final Set<Id<Volume>> outdated = new LinkedHashSet<>();
 
     private Optional<List<VolumeOrder>> orders = Optional.empty();
 
+    /// The key under which a view caches the image of a service.
     private record ServiceImageKey(Id<Service> service) implements Memo.Key<TaskImage> {}
 
     VolumeOrders(Id<Node> node) {
         this.node = node;
     }
 
-    /// Notes volumes that have changed, or whose services or whose owner's address have.
+    /// Marks volumes for recomputation, because the volume, a mounting service or the owner's address has changed.
     void invalidate(Collection<Id<Volume>> volumes) {
         outdated.addAll(volumes);
     }
@@ -60,7 +62,7 @@ final class VolumeOrders {
         orders = Optional.empty();
     }
 
-    /// Returns the orders in the order of their keys. Computes only those again that may have changed.
+    /// Returns the node's volume orders, sorted by key. Recomputes only the orders that may have changed.
     List<VolumeOrder> update(Orders.SharedInputs common) {
         View view = common.view();
         if (orders.isEmpty()) {
@@ -104,6 +106,8 @@ final class VolumeOrders {
                 .toList();
     }
 
+    /// Returns the order for the volume's current owner, or the order for a previous owner to keep or release the
+    /// old copy. Returns empty for other nodes.
     private static Optional<VolumeOrder.Role> ownerRole(Volume volume, Id<Node> node, Orders.SharedInputs common) {
         if (volume.isOwnedBy(node)) {
             return Optional.of(ownOrder(volume, common));
@@ -119,6 +123,8 @@ final class VolumeOrders {
                         : new VolumeOrder.Release(previous.isMoved()));
     }
 
+    /// Builds the order for the volume's owner, including any outgoing transfer, backup, backup check and standby
+    /// replication.
     private static VolumeOrder.Own ownOrder(Volume volume, Orders.SharedInputs common) {
         View view = common.view();
         return new VolumeOrder.Own(
@@ -141,6 +147,8 @@ final class VolumeOrders {
                                 standby.id(), standby.node(), runningRoundNumber(volume), findHandoverRound(volume))));
     }
 
+    /// Returns the kind of replication round that a running handover to the standby needs; empty without such a
+    /// handover.
     private static Optional<VolumeOrder.HandoverRound> findHandoverRound(Volume volume) {
         Optional<Volume.Transfer> transfer =
                 volume.transfer().filter(move -> move.handover().isPresent() && !move.isFailback());
@@ -153,10 +161,12 @@ final class VolumeOrders {
         });
     }
 
+    /// Returns the number of the running replication round; 0 if no round is running.
     private static long runningRoundNumber(Volume volume) {
         return volume.runningRound().map(Standby.Round::number).orElse(0L);
     }
 
+    /// Returns the orders for a node to keep the volume's standby, or to delete a previous standby.
     private static Stream<VolumeOrder.Role> standbyRoles(Volume volume, Id<Node> node, View view) {
         return Stream.concat(
                 volume.standby().stream()
@@ -218,6 +228,7 @@ final class VolumeOrders {
                 run.awaitsBudget());
     }
 
+    /// Returns the order to receive the volume's data, if the node is the target of a move or restore.
     private static Optional<VolumeOrder.Role> receiverRole(Volume volume, Id<Node> node, Orders.SharedInputs common) {
         return volume.transfer()
                 .filter(transfer ->
@@ -233,8 +244,8 @@ final class VolumeOrders {
                                         .flatMap(backup -> findLoadTrial(volume, backup, node, common)))));
     }
 
-    /// A volume without a command for loading, such as that of `restore --as`, borrows the services of the one that
-    /// was saved.
+    /// Returns the trial run that loads a restored dump into the volume, if a load command exists. A volume
+    /// without a load command, as with `restore --as`, uses the services of the volume that was backed up.
     private static Optional<VolumeOrder.Trial> findLoadTrial(
             Volume volume, Volume.RestoreSource backup, Id<Node> node, Orders.SharedInputs common) {
         return Stream.of(volume.name(), backup.volume())
@@ -251,11 +262,13 @@ final class VolumeOrders {
         return VolumeSettings.of(VolumeClaims.labels(volume, view)).stringValue(Label.BACKUP_LOAD);
     }
 
+    /// Returns true if the volume's command for loading a dump may run in this service.
     private static boolean mayLoad(Service service, String volume, View view) {
         return !VolumeClaims.lacksCommand(service, volume, Label.BACKUP_LOAD, loadCommand(volume, view));
     }
 
-    /// All volumes of a run are in one trial.
+    /// Returns true if the service may run the load command of each mounted volume in the backup check, because
+    /// all volumes of a check share one trial run.
     private static boolean mayLoad(Service service, Volume.Run run, View view) {
         return view.mounts()
                 .namesOf(service.id())
@@ -264,8 +277,8 @@ final class VolumeOrders {
                 .allMatch(volume -> mayLoad(service, volume.name(), view));
     }
 
-    /// A task of each service that writes to the volume, or else of those that read it. Jobs would do their work
-    /// again, so they come last.
+    /// Returns a trial task for each service that writes to the volume, or else for each service that reads the
+    /// volume. In both groups jobs are the last choice, because a job would repeat work.
     private static List<Assignment> trialAssignments(
             String volume, Predicate<Service> isAdmitted, Id<Node> node, Orders.SharedInputs common) {
         View view = common.view();
@@ -317,6 +330,7 @@ final class VolumeOrders {
                 .toList();
     }
 
+    /// Returns the volume's backup repository settings from a secret; an empty string if the secret is missing.
     static String repositorySettings(Id<Secret> secret, String volume, View view) {
         return view.secrets()
                 .find(secret)

@@ -1,7 +1,8 @@
-/// The leader's connections to the nodes: heartbeats, reports and orders. Start at [Dispatcher].
+/// Manages the leader's sessions with the nodes: receives heartbeats and reports, and sends orders (the desired
+/// state). Start at [Dispatcher].
 ///
-/// **Invariant:** a new leader needs nothing of this package's memory, because nodes report everything again when
-/// they connect.
+/// **Invariant:** a new leader needs none of this package's in-memory state, because nodes report everything again
+/// on connecting.
 @NullMarked
 package io.panal.core.manager.dispatcher;
 

@@ -22,29 +22,34 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/// Computes the wanted network configuration of each node's kernel. Computes only what has changed again.
+/// Computes the desired network configuration of each node's kernel, and recomputes only the changed parts.
 public final class Endpoints {
     private static final int DEFAULT_DATA_PATH_PORT = 4789;
 
     private final Map<Id<Network>, Mesh> meshes = new LinkedHashMap<>();
-    /// The same list for all nodes, so that their orders compare quickly.
+    /// Caches the source addresses of all nodes. The orders of all nodes share this list, which makes comparisons
+    /// fast.
     private Optional<List<String>> senders = Optional.empty();
 
-    /// The same object for all nodes too.
+    /// Caches the certificates and HTTPS settings. The orders of all nodes share this object, which makes
+    /// comparisons fast.
     private Optional<NetworkOrders.Https> https = Optional.empty();
 
     private Optional<Map<Id<Node>, List<AddressOrder>>> movingAddressOrders = Optional.empty();
 
     private final Quarantine quarantine;
 
+    /// Creates an instance with empty caches.
+    ///
+    /// @param quarantine the registry that isolates a service whose computation throws an exception
     public Endpoints(Quarantine quarantine) {
         this.quarantine = quarantine;
     }
 
-    /// Follows a change of the state.
+    /// Updates the cached configuration of the networks that a state change affects.
     ///
-    /// @param view the state after the change
-    /// @return the nodes whose orders may have changed; some may be there twice
+    /// @param view the cluster state after the change
+    /// @return the nodes whose orders may have changed, possibly with duplicates
     public List<Id<Node>> applyChanges(Map<Id<Network>, NetworkChanges> networks, View view) {
         List<Id<Node>> affected = new ArrayList<>();
         networks.forEach((id, changes) -> {
@@ -61,12 +66,14 @@ public final class Endpoints {
         return affected;
     }
 
+    /// Clears all caches, so that the next orders are computed from scratch.
     public void invalidateAll() {
         meshes.clear();
         invalidateShared();
     }
 
-    /// A node may have come, left or changed its addresses; or a route or a certificate has changed.
+    /// Clears the caches that all nodes share. Must be called when a node joins, leaves or changes addresses, or
+    /// when a route or certificate changes.
     public void invalidateShared() {
         https = Optional.empty();
         senders = Optional.empty();
@@ -107,7 +114,7 @@ public final class Endpoints {
         return https.get();
     }
 
-    /// The nodes that may send packets to tasks in a network.
+    /// Returns the nodes that may send packets to tasks in a network.
     public Collection<Id<Node>> nodesOf(Network network, View view) {
         return mesh(network, view).nodes();
     }
@@ -116,6 +123,8 @@ public final class Endpoints {
         return meshes.computeIfAbsent(network.id(), _ -> new Mesh(network, view, quarantine));
     }
 
+    /// Returns the desired network configuration of one node.
+    ///
     /// @param taskNetworks the networks of the node's tasks that have not ended
     public NetworkOrders ordersFor(Node node, NavigableSet<Id<Network>> taskNetworks, View view) {
         int port = view.cluster()
@@ -147,12 +156,13 @@ public final class Endpoints {
                 movingAddressOrders.get().getOrDefault(node.id(), List.of()));
     }
 
-    /// An encrypted network without keys is in no orders, so that no node sends its packets unencrypted.
+    /// Returns false for an encrypted network that has no keys yet. Such a network is left out of all orders, so
+    /// that no node sends unencrypted packets.
     private static boolean hasKeysIfEncrypted(Network network) {
         return !network.isEncrypted() || network.sealing().isPresent();
     }
 
-    /// The networks in which the node, its tasks or its guests have addresses.
+    /// Returns the networks in which the node, or any task or standalone container on the node, has an address.
     private static NavigableSet<Id<Network>> networks(
             Node node, NavigableSet<Id<Network>> taskNetworks, List<Guest> guests) {
         NavigableSet<Id<Network>> networks = new TreeSet<>(taskNetworks);

@@ -45,19 +45,23 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The configuration of one network that all its nodes share. A change costs what it changes, not what the network has.
+/// Maintains the configuration of one overlay network that all attached nodes share: peers, load-balanced services
+/// and DNS names. The cost of an update depends on the size of the change, not of the network.
 final class Mesh {
     private static final int SHORT_ID_LENGTH = 12;
     private static final String MTU_OPTION = "com.docker.network.driver.mtu";
+    /// The [SharedList] filter that keeps every service.
     private static final Function<BalancedService, Optional<BalancedService>> ALL_SERVICES = Optional::of;
+    /// The [SharedList] filter that keeps every backend.
     private static final Function<Backend, Optional<Backend>> ALL_BACKENDS = Optional::of;
 
-    /// An address, and the node that has it.
+    /// An overlay IP address, and the node that hosts the address.
     ///
-    /// @param succession orders the tasks of a slot that share the address: the successor has the highest
+    /// @param succession the rank among the tasks of a slot that share the address; the successor has the highest
+    ///     value
     private record AddressLocation(Id<Node> node, Peer peer, Instant succession) {}
 
-    /// A node has no peers on itself.
+    /// Selects a node's peers: the overlay addresses that are hosted on other nodes.
     private record RemotePeerFilter(Id<Node> node) implements Function<AddressLocation, Optional<Peer>> {
         @Override
         public Optional<Peer> apply(AddressLocation place) {
@@ -65,7 +69,7 @@ final class Mesh {
         }
     }
 
-    /// What a task, a guest or a node itself has in the network.
+    /// The node and addresses of one participant in the network: a task, a standalone container or a node.
     private record Member(Id<Node> node, List<AddressLocation> places) {}
 
     private final Network network;
@@ -74,31 +78,34 @@ final class Mesh {
     private final Quarantine quarantine;
     private final Map<Id<?>, Member> members = new LinkedHashMap<>();
 
-    /// How many members each node has.
+    /// The number of network participants on each node.
     private final NavigableMap<Id<Node>, Integer> memberCountByNode = new TreeMap<>();
 
-    /// The tasks with a node, each with its backend if it takes connections.
+    /// The assigned tasks of each service, with a load balancer backend for each task that accepts connections.
     private final Map<Id<Service>, Backends> backends = new LinkedHashMap<>();
 
     private final Map<Id<Task>, Id<Service>> serviceByTask = new LinkedHashMap<>();
     private PagedList<AddressLocation> locations = PagedList.empty(place -> place.peer().ip());
 
-    /// The claims of tasks that may share their address with other tasks of their slot, by address.
+    /// The competing locations of each IP address that several tasks of a slot may share.
     private final Map<String, List<AddressLocation>> claims = new LinkedHashMap<>();
 
     private PagedList<BalancedService> services = PagedList.empty(service -> service.id().value());
+    /// The DNS names of standalone containers, and of tasks that are not load balancer backends.
     private List<NamedAddress> dnsRecords = List.of();
-    /// The names of tasks that have started, and are not ready yet or are stopping.
+    /// The DNS names of tasks that have started but are not ready yet, or are stopping.
     private final NavigableMap<Id<Task>, NamedAddress> unready = new TreeMap<>();
 
     private boolean hasUnreadyChanged;
     private final Map<Id<Node>, Overlay> overlays = new LinkedHashMap<>();
 
+    /// The load balancer backends of one service, with the count of assigned tasks and the changes not yet merged.
     private static final class Backends {
         int taskCount;
         final NavigableMap<String, Optional<Backend>> changes = new TreeMap<>();
         private PagedList<Backend> ready = PagedList.empty(Backend::task);
 
+        /// Merges the pending changes, and returns the backends that accept connections.
         List<Backend> ready() {
             ready = ready.withChanges(changes);
             changes.clear();
@@ -123,22 +130,25 @@ final class Mesh {
         var _ = update(all, view);
     }
 
-    /// The network from which this was computed.
+    /// Returns the version of the network from which this configuration was computed.
     Network network() {
         return network;
     }
 
-    /// The same object for all nodes, so that their orders compare quickly.
+    /// Returns the network without encryption keys. All nodes share the same instance, which makes comparing
+    /// orders fast.
     Network networkWithoutKeys() {
         return networkWithoutKeys;
     }
 
-    /// The nodes that have an address in the network, or a task or a guest with one.
+    /// Returns the nodes that have an address in the network, or that run a task or standalone container with such
+    /// an address.
     NavigableSet<Id<Node>> nodes() {
         return memberCountByNode.navigableKeySet();
     }
 
-    /// The same object until the network changes, so that the orders of a node in many networks compare quickly.
+    /// Returns the overlay configuration for one node. The instance is cached until the network changes, so that
+    /// the orders of a node in many networks compare quickly.
     Overlay overlay(Node node) {
         return overlays.computeIfAbsent(node.id(), _ -> buildOverlay(node));
     }
@@ -163,10 +173,10 @@ final class Mesh {
                 dnsRecords);
     }
 
-    /// Follows the state.
+    /// Updates the configuration for the changed nodes, tasks, standalone containers and services.
     ///
-    /// @param view its network is still [#network]
-    /// @return the nodes whose orders may have changed; some may be there twice
+    /// @param view the new cluster state, in which the network must still equal [#network]
+    /// @return the nodes whose orders may have changed, possibly with duplicates
     @SuppressWarnings("ReferenceEquality") // unchanged pages are the same object
     List<Id<Node>> update(NetworkChanges touched, View view) {
         Map<Id<?>, Optional<Member>> next = new LinkedHashMap<>();
@@ -198,9 +208,10 @@ final class Mesh {
         return affectedNodes;
     }
 
-    /// Removes first, because one member may get the address of another.
+    /// Adds, replaces or removes network participants. Removals come first, because a participant may get another
+    /// participant's address.
     ///
-    /// @return the nodes of the members that have changed
+    /// @return the nodes of the changed participants
     private List<Id<Node>> replaceMembers(Map<Id<?>, Optional<Member>> next) {
         next.entrySet().removeIf(entry -> entry.getValue().equals(Optional.ofNullable(members.get(entry.getKey()))));
         List<Id<Node>> affectedNodes = new ArrayList<>();
@@ -237,7 +248,7 @@ final class Mesh {
                 node.id(), peer, task.isDesired() ? Instant.MAX : task.meta().createdAt());
     }
 
-    /// Adds a claim, and returns where its address is now.
+    /// Adds a claim to an IP address, and returns the location that now owns the address.
     private Optional<AddressLocation> claim(AddressLocation place) {
         if (place.peer().task().isEmpty()) {
             return Optional.of(place);
@@ -247,7 +258,8 @@ final class Mesh {
         return chooseOwner(rivals);
     }
 
-    /// Removes a claim, and returns where its address is now.
+    /// Removes a claim to an IP address, and returns the location that now owns the address; empty if no claim
+    /// remains.
     private Optional<AddressLocation> withdraw(AddressLocation place) {
         List<AddressLocation> rivals = claims.getOrDefault(place.peer().ip(), new ArrayList<>());
         rivals.remove(place);
@@ -257,7 +269,8 @@ final class Mesh {
         return chooseOwner(rivals);
     }
 
-    /// Gives an address to the successor's node. On that node a predecessor keeps the address until it has ended.
+    /// Chooses which of a slot's tasks owns a shared IP address. The successor's node wins; on that node, a
+    /// predecessor keeps the address until the predecessor has ended.
     private static Optional<AddressLocation> chooseOwner(List<AddressLocation> rivals) {
         Comparator<AddressLocation> order = Comparator.comparing(AddressLocation::succession)
                 .thenComparing(place -> place.peer().task());
@@ -297,8 +310,10 @@ final class Mesh {
         return Stream.concat(guests, unready.values().stream()).collect(Collectors.toUnmodifiableList());
     }
 
-    /// A member of Galera or etcd becomes ready only after the others have reached it by its host name. Only the
-    /// service's names wait for readiness, also if the host name is one of them.
+    /// Publishes the DNS names of a task that is not ready, except the service's name and aliases.
+    ///
+    /// A Galera or etcd member becomes ready only after the other members have reached the new member by host
+    /// name. The service's names wait for readiness, even if the host name equals such a name.
     private void addUnreadyDnsNames(Service service, Task task, View view) {
         Task.Attachment attachment = findAttachment(task.networksAttachments()).orElseThrow();
         List<String> names = new ArrayList<>(additionalDnsNames(service, task, view));
@@ -318,9 +333,10 @@ final class Mesh {
         return network.spec().enableIpv6() && attachment.addresses().size() == 1;
     }
 
-    /// Replaces what is known of a task among its service's backends.
+    /// Updates a task's backend and DNS names, and returns the task's location; empty if the task is not in the
+    /// network.
     ///
-    /// @param affectedServices receives its service
+    /// @param affectedServices the set to which the task's service is added
     private Optional<Member> updateTask(Id<Task> id, View view, Set<Id<Service>> affectedServices) {
         hasUnreadyChanged |= unready.remove(id) != null;
         Optional.ofNullable(serviceByTask.remove(id)).ifPresent(service -> {
@@ -373,8 +389,11 @@ final class Mesh {
                 isReplacedOnDownNode(task, node.get()) ? List.of() : List.of(locationOf(task, node.get(), address.get(), view))));
     }
 
-    /// Whether other members may need a task that is to stop. Any other task loses its names first, as in Docker,
-    /// because clients may use a host name that all replicas share.
+    /// Returns true if a stopping task keeps the DNS names, because peers may still need the task: the task has a
+    /// per-slot host name or a `pre_stop` hook.
+    ///
+    /// Any other task loses the names first, as in Docker, because clients may use a host name that all replicas
+    /// share.
     private static boolean keepsNamesWhileStopping(Task task, View view) {
         return task.status().state().compareTo(TaskState.STARTING) >= 0
                 && view.revisions().find(task.origin().revision()).stream()
@@ -387,15 +406,17 @@ final class Mesh {
                                                 more -> !more.hooks().preStop().isEmpty()));
     }
 
-    /// Whether the task's node is down and other tasks have replaced it. Nodes then cut their connections to the
-    /// task, because a client that only reads would wait forever. If the task has not been replaced, the node may
-    /// only be silent, and the task may still answer.
+    /// Returns true if the task's node is down and the task has been replaced.
+    ///
+    /// Nodes then cut all connections to the task, because a client that only reads would wait forever. A task
+    /// that has not been replaced may still respond, because the node may merely have missed heartbeats.
     private static boolean isReplacedOnDownNode(Task task, Node node) {
-        // On a host that shuts down, tasks finish their requests and take leave of other members.
+        // On a host that is shutting down, tasks still finish requests and deregister from peers.
         return node.isDown() && !task.isDesired() && !node.status().hasReason(Node.Reason.SHUTTING_DOWN);
     }
 
-    /// A service in this network; empty if it has no name, address, task or route here.
+    /// Returns a service's load balancing and DNS entry; empty if the service has no name, virtual IP, task or
+    /// route in this network.
     private Optional<BalancedService> findServiceEntry(Id<Service> id, View view) {
         return view.services()
                 .find(id)
@@ -454,18 +475,21 @@ final class Mesh {
                 network.spec().ingress() ? List.of() : SlotNames.of(service, view));
     }
 
+    /// Returns the scope that restricts the DNS names of a deployer's service; empty for an administrator's
+    /// service.
     private Optional<NameScope> nameScope(Service service) {
         String stack = service.spec().labels().getOrDefault(Deployment.STACK, "");
         boolean ownsNetwork = stack.equals(network.spec().labels().get(Deployment.STACK));
         return service.deployment().filter(Deployment::isConfined).map(_ -> new NameScope(stack, ownsNetwork));
     }
 
-    /// Returns `web.1.ID`, or `web.NODE.ID` for a global service.
+    /// Returns the task's DNS name: `web.1.ID`, or `web.NODE.ID` for a global service.
     private static String taskDnsName(Service service, Task task) {
         return service.spec().name() + "." + task.slotName() + "." + task.id();
     }
 
-    /// The container's short id, like Docker, and the host name in the service's spec.
+    /// Returns a task's additional DNS names: the container's short ID, as in Docker, and the host name from the
+    /// service's spec.
     private static List<String> additionalDnsNames(Service service, Task task, View view) {
         List<String> others = new ArrayList<>();
         task.status()
@@ -497,7 +521,8 @@ final class Mesh {
         return Optional.empty();
     }
 
-    /// The IPv4 address. The other addresses are derived from it.
+    /// Returns the attachment's IPv4 address without the prefix length, or an empty string. The IPv6 addresses are
+    /// derived from this address.
     private static String address(Task.Attachment attachment) {
         return attachment.addresses().stream().findFirst().map(Mesh::stripPrefixLength).orElse("");
     }

@@ -10,21 +10,23 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/// The host names that belong to a service also while no task has them.
+/// Computes the per-slot host names, such as `db-1`, that belong to a service even while no task has the name.
 final class SlotNames {
-    /// More than a quorum has members. All nodes of a network get the names with each change of the service.
+    /// Limits the slots that get a host name, because all nodes of a network receive the names with each change of
+    /// the service. The limit exceeds the size of a quorum-based cluster.
     private static final int SLOTS_MAX = 32;
-    /// A service without replicas does not say how many it will have.
+    /// The number of slots assumed for a service with zero replicas, whose future replica count is unknown.
     private static final int SLOTS_OF_STOPPED = 9;
 
     private SlotNames() {}
 
+    /// Returns the host names of the service's slots; empty unless the host name template depends on the slot.
     static List<String> of(Service service, View view) {
         Optional<ContainerSpec> container = service.spec().taskTemplate().containerSpec();
         if (container.isEmpty() || !container.get().hasSlotHostname()) {
             return List.of();
         }
-        // Members remember one that a scale-down has removed, and the remaining slots may have any numbers.
+        // Members remember a peer that a scale-down has removed, and the remaining slots may have any numbers.
         int count = Math.max(
                 slotCount(service.spec()),
                 service.previousSpec().map(SlotNames::slotCount).orElse(0));

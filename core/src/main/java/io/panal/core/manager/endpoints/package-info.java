@@ -1,7 +1,7 @@
-/// Computes the wanted network configuration of all nodes: addresses, services, ports and names. Start at
-/// [Endpoints]; [Mesh] describes one network.
+/// Computes the desired network configuration of all nodes: addresses, load-balanced services, ports and DNS
+/// names. Start at [Endpoints]; [Mesh] describes one network.
 ///
-/// **Invariant:** the result depends only on the state. Earlier results are kept only to save time.
+/// **Invariant:** the result depends only on the cluster state. Earlier results are only a cache.
 @NullMarked
 package io.panal.core.manager.endpoints;
 

@@ -5,20 +5,24 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.Base64;
 
-/// Generates keys of 256 bits. The same seed gives the same keys. A generated key, or this object's present state,
-/// does not reveal other keys.
+/// Generates 256-bit keys deterministically from a seed, with a SHA-256 hash chain. A generated key reveals no
+/// other key, and the current state reveals no earlier key.
 public final class KeySequence {
+    /// The domain separation byte for deriving a key from the state.
     private static final byte OUTPUT_TAG = 1;
+    /// The domain separation byte for deriving the next state.
     private static final byte STATE_TAG = 2;
 
     private byte[] state;
 
-    /// @param seed at least 256 random bits, in any encoding
+    /// Creates a key generator.
+    ///
+    /// @param seed a string with at least 256 random bits, in any encoding
     public KeySequence(String seed) {
         state = digest(seed.getBytes(StandardCharsets.UTF_8), STATE_TAG);
     }
 
-    /// The next key, in base 64.
+    /// Returns the next key in Base64, and advances the state.
     String next() {
         byte[] key = digest(state, OUTPUT_TAG);
         state = digest(state, STATE_TAG);

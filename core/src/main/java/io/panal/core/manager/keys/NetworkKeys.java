@@ -6,14 +6,15 @@ import io.panal.core.model.Network.KeyRing;
 import java.util.List;
 import java.util.Optional;
 
-/// Creates the keys of encrypted networks, and replaces them regularly.
+/// Generates the keys of encrypted overlay networks, and rotates the keys periodically.
 ///
-/// Nodes know a key for a whole period before they encrypt with it, and for another period afterwards. Therefore
-/// they understand each other even if they learn of a change at different times.
+/// Nodes hold a key for a whole period before encrypting with the key, and for another period afterwards. Traffic
+/// therefore stays decryptable even if nodes learn of a rotation at different times.
 public final class NetworkKeys {
     private NetworkKeys() {}
 
-    /// Nodes get no orders for an encrypted network before it has keys.
+    /// Generates the first keys of each new encrypted network, and rotates keys whose period has ended. Nodes get
+    /// no orders for an encrypted network without keys.
     public static void reconcile(Turn turn, KeySequence secrets) {
         for (Network network : List.copyOf(turn.view().networks().all())) {
             if (!network.isEncrypted()) {

@@ -18,12 +18,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Says what a service's [DisruptionBudget] holds back, and for whom. It reads only the state.
+/// Reports which operations a service's [DisruptionBudget] is blocking, and which unavailable replica each
+/// operation waits for. Reads only the cluster state.
 public final class BudgetWaits {
-    /// Only a user's first look needs them, and a service may have thousands of slots.
+    /// Limits the blocked operations listed per service. The list is only an overview for users, and a service may
+    /// have thousands of slots.
     private static final int LISTED_MAX = 20;
 
-    /// What would take a task away.
+    /// The kind of voluntary operation that would make a task unavailable.
     public enum DisruptionKind {
         DRAIN,
         MOVE,
@@ -32,9 +34,14 @@ public final class BudgetWaits {
         UPDATE
     }
 
-    /// @param subject such as `the drain of server-2`
-    /// @param since the time stamp at which the work was asked for; the epoch if the state does not tell
+    /// An operation that a disruption budget is blocking.
+    ///
+    /// @param task the task that the operation would stop
+    /// @param subject the operation in words, such as `the drain of server-2`
+    /// @param since the time at which the operation was requested; the epoch if the state has no such time
+    /// @param awaited the unavailable replica that must recover first
     public record Wait(DisruptionKind kind, Task task, String subject, Instant since, UnavailableMember awaited) {
+        /// Returns the message for users, such as "the drain of server-2 waits for …".
         public String sentence() {
             return subject + " waits for " + awaited.phrase();
         }
@@ -42,8 +49,10 @@ public final class BudgetWaits {
 
     private BudgetWaits() {}
 
-    /// For a reader without a clock. The leader acts when a member's time is over, so the last change of a task is
-    /// late enough.
+    /// Returns the operations that the service's budget blocks, for callers without a clock.
+    ///
+    /// Uses the last change of the service or a task as the current time. That time is late enough, because the
+    /// leader acts when a replica's waiting period ends.
     public static List<Wait> of(Service service, View view) {
         if (service.spec().maxUnavailable().isEmpty()) {
             return List.of();
@@ -57,8 +66,9 @@ public final class BudgetWaits {
         return at(latest, service, view);
     }
 
-    /// @param now by the state's time stamps
-    /// @return one for each subject
+    /// Returns the operations that the service's budget blocks at a given time, one entry per operation.
+    ///
+    /// @param now the current time, on the clock of the state's timestamps
     public static List<Wait> at(Instant now, Service service, View view) {
         var budget = DisruptionBudget.at(now, service, view);
         var placement = new Placement(view);
@@ -83,7 +93,8 @@ public final class BudgetWaits {
         return List.copyOf(waits.values());
     }
 
-    /// Why a volume's move or backup does not go on; empty if no budget holds it back.
+    /// Describes the replica for which a volume's move or backup is waiting; empty if no disruption budget blocks
+    /// the operation.
     public static Optional<String> of(Volume volume, View view) {
         if (!isReadyForCutover(volume) && waitingBackup(volume).isEmpty()) {
             return Optional.empty();
@@ -96,12 +107,15 @@ public final class BudgetWaits {
                 .findFirst();
     }
 
+    /// Returns true if a pending move or backup affects a volume that the task shares with the service's other
+    /// slots.
     private static boolean stopsSeveral(Volume volume, Task task, View view) {
         return (isReadyForCutover(volume) || waitingBackup(volume).isPresent())
                 && VolumeClaims.pinningUses(task, view).stream()
                         .anyMatch(use -> use.name().equals(volume.name()) && !use.isOfSlot());
     }
 
+    /// Returns true if a volume move has finished the initial copy, and the tasks are not yet being stopped.
     private static boolean isReadyForCutover(Volume volume) {
         return !volume.isHeld()
                 && volume.transfer()

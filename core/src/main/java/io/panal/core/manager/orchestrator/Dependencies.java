@@ -22,28 +22,32 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Delays tasks until the services on which their service depends have reached the required conditions.
+/// Implements `depends_on`: delays the scheduling of tasks until the required services meet the required
+/// conditions.
 ///
 /// Only the first tasks of a revision wait, and in a job the first tasks of each iteration. Later tasks replace
-/// failed ones or add replicas, and must not wait: after a power cut, the services of a cluster would wait for
-/// each other.
+/// failed tasks or add replicas, and must not wait: after a power failure, the services of a cluster would wait
+/// for each other.
 public final class Dependencies {
-    /// @param missing such as `to be created`
+    /// A service that a task is waiting for.
+    ///
+    /// @param missing the unmet condition in words, such as `to be created`
     public record UnmetDependency(String service, String missing) {
         String sentence() {
             return "waits for service " + service + " " + missing;
         }
     }
 
-    /// Groups tasks by revision and iteration, regardless of their slots.
+    /// Compares task origins by revision and job iteration, ignoring the slot.
     static final Comparator<Task.Origin> BY_RUN =
             Comparator.comparing(Task.Origin::revision).thenComparingLong(Task.Origin::jobIteration);
 
     private Dependencies() {}
 
-    /// Shows in each waiting task what it waits for, and since when.
+    /// Finds the pending tasks with unmet dependencies, and writes the reason and the start of the wait to each
+    /// task's status.
     ///
-    /// @return the tasks that must not get a node yet
+    /// @return the tasks that must not be scheduled yet
     public static NavigableSet<Id<Task>> hold(Turn turn) {
         View view = turn.view();
         NavigableSet<Id<Task>> held = new TreeSet<>();
@@ -74,12 +78,12 @@ public final class Dependencies {
         return held;
     }
 
-    /// Whether a task waits for another service, not for a suitable node.
+    /// Returns true if the task's status shows a wait for another service, rather than for a suitable node.
     static boolean isWaitingForDependency(Task task) {
         return task.status().hasReason(Reason.DEPENDENCY);
     }
 
-    /// What new tasks of the service would wait for.
+    /// Returns the first dependency that new tasks of the service would wait for.
     public static Optional<UnmetDependency> findUnmet(Service service, View view) {
         return findUnmet(new Task.Origin(service.id(), 0, service.revision(), Jobs.iteration(service)), view);
     }
@@ -106,7 +110,8 @@ public final class Dependencies {
                         .findFirst();
     }
 
-    /// Whether a service that scales by load has run this revision. Sleep deletes the tasks that would show it.
+    /// Returns true if an autoscaled service has already run this revision. Scaling to zero (sleep) deletes the
+    /// tasks that would prove an earlier run.
     private static boolean hasRunBeforeSleep(Task.Origin origin, View view) {
         return view.services().require(origin.serviceId()).spec().scalePolicy().isPresent()
                 && view.revisions()
@@ -127,13 +132,15 @@ public final class Dependencies {
                 : progress.describeUnmet(required.condition()).map(missing -> new UnmetDependency(name, missing));
     }
 
-    /// Whether updates of other services restart this one's tasks.
+    /// Returns true if an update of a dependency restarts this service's tasks (`restart: true`).
     static boolean restartsWithDependency(Service service) {
         return service.spec().extensions().dependsOn().values().stream().anyMatch(Dependency::restart);
     }
 
-    /// When the last task of an update began to run that this service is to follow (`restart: true`): tasks
-    /// that ran before are replaced. Tasks that waited for the updated service ran later.
+    /// Returns when the last task of a completed update of a `restart: true` dependency began to run.
+    ///
+    /// The service's tasks that began earlier are replaced. Tasks that waited for the updated dependency began
+    /// later.
     static Optional<Instant> findRestartCutoff(Service service, View view) {
         return service.spec().extensions().dependsOn().entrySet().stream()
                 .filter(entry -> entry.getValue().restart())
@@ -142,6 +149,7 @@ public final class Dependencies {
                 .max(Comparator.naturalOrder());
     }
 
+    /// Returns the latest start of a task of `other` up to the completion of the update.
     private static Optional<Instant> findLastTaskStart(Service other, Optional<Instant> completed, View view) {
         return completed.flatMap(end -> view.tasksOf(other.id()).stream()
                 .flatMap(task -> task.pace().runningSince().stream())
@@ -156,7 +164,7 @@ public final class Dependencies {
                 .flatMap(Service.UpdateStatus::completedAt);
     }
 
-    /// The services whose tasks must restart because this service's update has just ended.
+    /// Returns the services whose tasks must restart because this service's update has completed in this turn.
     static List<Id<Service>> dependentsToRestart(Service service, Turn turn) {
         if (updateCompletedAt(service).filter(turn.now()::equals).isEmpty()) {
             return List.of();

@@ -11,16 +11,17 @@ import io.panal.core.store.View;
 import java.util.List;
 import java.util.Optional;
 
-/// The progress of a service with its present spec, for services that depend on it.
+/// The progress of a service's tasks under the current spec, for evaluating the `depends_on` conditions of other
+/// services.
 ///
-/// If a task has a health check, it counts as running only after the check has succeeded.
+/// A task with a health check counts as running only after the check has succeeded.
 ///
-/// @param desired tasks that should run, or complete in a job
-/// @param required tasks that must start before the service counts as started; one is enough for a job
-/// @param started how many of them have started, healthy or not
-/// @param completed tasks that succeeded and will not start again
-/// @param failure why the last failed task failed
-/// @param isEndless whether tasks start again after success
+/// @param desired the number of tasks that should run, or complete in a job
+/// @param required the number of tasks that must start before the service counts as started; 1 for a job
+/// @param started the number of started tasks, healthy or not
+/// @param completed the number of tasks that have succeeded and will not start again
+/// @param failure the error of the last failed task
+/// @param isEndless whether tasks restart after a successful exit
 record DependencyProgress(
         long desired,
         long required,
@@ -81,7 +82,8 @@ record DependencyProgress(
         return task.status().state() == TaskState.FAILED || task.status().state() == TaskState.REJECTED;
     }
 
-    /// What is missing for a condition, as the rest of a sentence that begins with the service's name.
+    /// Describes an unmet `depends_on` condition as the text after the service's name, such as "to start: 1 of 3
+    /// tasks". Returns empty if the condition is met.
     Optional<String> describeUnmet(Condition condition) {
         return switch (condition) {
             case SERVICE_STARTED -> describeShortfall("to start", started, required);

@@ -16,12 +16,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Gives the tasks of fenced services their fences, and a slot's next task no node before the previous one has
-/// ended.
+/// Ensures that at most one task runs in each slot of a fenced service. Attaches a fence (a lease requirement) to
+/// each task, and delays scheduling a slot's next task until the previous task has ended.
 public final class FencedSlots {
     private FencedSlots() {}
 
-    /// Follows a label that was added or removed while tasks run.
+    /// Plans adding or removing the fences of assigned tasks after the service's fence label was added or removed.
     static Plan reconcile(Service service, List<Task> tasks, Turn turn) {
         View view = turn.view();
         boolean isFenced = service.spec().isFenced() && allManagersSupportLeases(view);
@@ -34,8 +34,8 @@ public final class FencedSlots {
             if (task.isEnded() || !task.isAssigned() || task.fence().isPresent() == isFenced) {
                 continue;
             }
-            // A task that was lost before the label came would hold its slot for a day, and one that is lost
-            // with a lease ends soon.
+            // Fencing a task that was already lost would block the slot for a day. A lost task with a lease ends
+            // soon anyway.
             boolean shouldChange =
                     isFenced ? task.isDesired() || !placement.isLost(task) : task.isDesired() || !task.isLeased();
             if (shouldChange && plan.hasRoom()) {
@@ -45,7 +45,8 @@ public final class FencedSlots {
         return plan.build();
     }
 
-    /// A manager of release 0.2.0 would renew no lease if it became the leader.
+    /// Returns true if every manager can grant leases. A manager of release 0.2.0 would renew no lease after
+    /// becoming the leader.
     private static boolean allManagersSupportLeases(View view) {
         return view.managers().stream().allMatch(Fences::isSupportedBy);
     }
@@ -54,9 +55,10 @@ public final class FencedSlots {
         return new Task.Fence(service.spec().name(), turn.draft().base().version() + 1, isEnforced);
     }
 
-    /// Adds to `held` the tasks that wait for another one's end, and shows that in them.
+    /// Adds to `held` the pending tasks that must wait for the slot's previous task to end, and writes the reason
+    /// to each task's status.
     ///
-    /// @return the tasks of fenced services that may get a node now
+    /// @return the tasks of fenced services that may be scheduled now
     public static List<Task> hold(Turn turn, Set<Id<Task>> held) {
         View view = turn.view();
         if (view.servicesFenced().isEmpty() && view.tasksFenced().isEmpty()) {
@@ -86,7 +88,8 @@ public final class FencedSlots {
         return List.copyOf(free.values());
     }
 
-    /// Empty while a node stops the task in order, as in each update: clients would show that as an error.
+    /// Returns the status message for a task that waits for a lost predecessor. The message is empty while a node
+    /// stops the predecessor gracefully, as in every update, because clients would show the message as an error.
     private static String describeWait(Task predecessor, View view) {
         if (!new Placement(view).isLost(predecessor)) {
             return "";
@@ -98,7 +101,8 @@ public final class FencedSlots {
                 : "waits for %s, which was lost before it confirmed the fence of the previous task".formatted(node);
     }
 
-    /// Fences those that the scheduler has assigned. Their nodes start them only with a lease.
+    /// Attaches a fence to each candidate task that the scheduler has just assigned. A node starts a fenced task
+    /// only with a lease.
     public static void fenceAssigned(List<Task> candidates, Turn turn) {
         if (candidates.isEmpty() || !allManagersSupportLeases(turn.view())) {
             return;

@@ -15,14 +15,16 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 
-/// Keeps one task of a global service on each suitable node.
+/// Keeps one task of a global service on each eligible node.
 ///
-/// [Restarts] stops tasks on nodes that are gone, down or drained. This class stops tasks on nodes that the
-/// service's present constraints exclude.
+/// [Restarts] stops the tasks on nodes that are removed, down or drained. This class stops the tasks on nodes that
+/// the service's current constraints exclude.
 final class GlobalOrchestrator {
     private GlobalOrchestrator() {}
 
-    /// @param slots the slots on `nodes`
+    /// Plans a new task on each eligible node that needs a task, and the stop of tasks on excluded nodes.
+    ///
+    /// @param slots the service's slots on `nodes`
     static Plan reconcile(Service service, NavigableMap<Slot.Key, Slot> slots, Collection<Node> nodes, Turn turn) {
         Restarts restarts = new Restarts(turn.view(), turn);
         Plan.Builder plan = turn.newPlan();
@@ -56,14 +58,15 @@ final class GlobalOrchestrator {
         }
     }
 
-    /// The slots that an update may fill: those of suitable nodes.
+    /// Returns the slots that a rolling update may fill: the slots on eligible nodes.
     static List<Slot> updatableSlots(Service service, NavigableMap<Slot.Key, Slot> slots, Collection<Node> nodes, View view) {
         return eligibleNodes(service, nodes, view).stream()
                 .flatMap(node -> Optional.ofNullable(slots.get(Slot.Key.on(node))).stream())
                 .toList();
     }
 
-    /// Whether the node has a task, or had one that ended and needs no replacement.
+    /// Returns true if a node's slot needs no new task: the slot has a desired task, or the last task has exited
+    /// and the restart policy forbids a replacement.
     static boolean isSatisfied(Slot slot, Restarts restarts) {
         boolean endedByItself = switch (slot.newest().status().state()) {
             case COMPLETE, FAILED, REJECTED -> true;

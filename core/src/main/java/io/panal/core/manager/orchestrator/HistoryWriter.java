@@ -33,24 +33,27 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// Writes a stack's history, and keeps it within its limits.
+/// Writes a stack's release history to the turn's draft, and keeps the history within the count and size limits.
 public record HistoryWriter(String stack, Turn turn) {
     private static final int RELEASES_MAX = 20;
     private static final int HISTORY_BYTES_MAX = 8 << 20;
 
-    /// What recording adds to a request must fit into the same entry of the log.
+    /// Limits the history data that one request adds, because the data must fit in the same Raft log entry as the
+    /// request.
     private static final int REQUEST_BYTES_MAX = 384 << 10;
 
     private static final int REJECTED_SERVICES_MAX = 20;
 
-    /// A program may keep its connection, and with it the id of a deployment, for days.
+    /// The time after which requests with the same deployment ID start a new release. A client may keep a
+    /// connection, and thus the deployment ID, for days.
     private static final Duration DEPLOYMENT_TIMEOUT = Duration.ofMinutes(10);
 
     private StackHistory history() {
         return new StackHistory(stack, turn.view());
     }
 
-    /// A deployment has created, updated or removed a service.
+    /// Records that a deployment has created, updated or removed a service. Starts a new release if this is the
+    /// deployment's first change.
     public void recordServiceWrite(String service, Deployment deployment, View before) {
         Optional<StackRelease> release = findOpenRelease(deployment);
         if (release.isEmpty()) {
@@ -69,7 +72,8 @@ public record HistoryWriter(String stack, Turn turn) {
         trim();
     }
 
-    /// A deployment that breaks off has not succeeded, however well its first services run.
+    /// Records in the deployment's release that the change of a service was rejected. An aborted deployment counts
+    /// as failed, even if the first services run well.
     public void recordRejection(String service, Deployment deployment) {
         findOpenRelease(deployment)
                 .ifPresent(release -> put(release.withServices(
@@ -80,7 +84,8 @@ public record HistoryWriter(String stack, Turn turn) {
                                 .toList())));
     }
 
-    /// Deployments that overlap all write to the newest release.
+    /// Returns the release that a running deployment continues; empty if the deployment needs a new release.
+    /// Overlapping deployments all write to the newest release.
     private Optional<StackRelease> findOpenRelease(Deployment deployment) {
         List<StackRelease> all = history().releases();
         boolean isKnown = all.stream()
@@ -90,7 +95,10 @@ public record HistoryWriter(String stack, Turn turn) {
         return isKnown ? Optional.of(all.getFirst()) : Optional.empty();
     }
 
-    /// Records the stack as it is now as a new release.
+    /// Records the stack's current services as a new release, and closes the verdict of the previous release.
+    ///
+    /// @param returnsTo the number of the release that a rollback restores; 0 for a normal deployment
+    /// @param before the cluster state before the request
     public void beginRelease(Deployment deployment, int returnsTo, View before) {
         if (returnsTo == 0 && before.servicesOfStack(stack).isEmpty()) {
             erase();
@@ -108,6 +116,8 @@ public record HistoryWriter(String stack, Turn turn) {
         trim();
     }
 
+    /// Stores a history entry for each service, reusing identical entries, and returns the entry IDs by service
+    /// name.
     private Map<String, Id<Revision>> storeServiceSnapshots(Collection<Service> services) {
         StackHistory history = history();
         List<StackRelease> releases = history.releases();
@@ -158,7 +168,8 @@ public record HistoryWriter(String stack, Turn turn) {
         return new Member(spec.withScaledCount(1), revision.registryAuth(), revision.managerDigest(), lasting, needs);
     }
 
-    /// Keeps a removed object as long as a release needs it.
+    /// Keeps a copy of a removed secret, config or network in the history, as long as a recorded release needs the
+    /// object.
     public void recordPrune(Stored<?> object) {
         Id<Revision> id = history().idOfPruned(object.id().value());
         if (listEntries(history().releases(), true).contains(id)) {
@@ -167,6 +178,7 @@ public record HistoryWriter(String stack, Turn turn) {
         }
     }
 
+    /// Deletes the stack's whole release history.
     public void erase() {
         history().entryRevisions().forEach(carrier -> turn.delete(Kind.REVISION, carrier.id()));
     }
@@ -175,7 +187,9 @@ public record HistoryWriter(String stack, Turn turn) {
         int _ = put(history().idOf(release.number()), release, HISTORY_BYTES_MAX);
     }
 
-    /// @return the bytes that it has stored: none if the entry has more than `bytesMax`
+    /// Stores a history entry, unless the serialized entry is larger than `bytesMax`.
+    ///
+    /// @return the number of bytes stored; 0 if the entry is too large
     private int put(Id<Revision> id, StackRecord entry, int bytesMax) {
         int bytes = Codec.BINARY.write(entry).length;
         if (bytes > bytesMax) {
@@ -186,7 +200,8 @@ public record HistoryWriter(String stack, Turn turn) {
         return bytes;
     }
 
-    /// The last good release comes second, so that a row of bad ones does not push it out.
+    /// Deletes the oldest history entries that exceed the count and size limits. The last successful release ranks
+    /// right after the newest release, so that a series of failed releases cannot evict that release.
     private void trim() {
         StackHistory history = history();
         List<StackRelease> releases = new ArrayList<>(history.releases());
@@ -223,9 +238,10 @@ public record HistoryWriter(String stack, Turn turn) {
         }
     }
 
-    /// Returns the ids of the entries that the releases need, in their order. Reads each shared member once.
+    /// Returns the IDs of the history entries that the releases need, in the order of the releases. Reads each
+    /// shared service entry once.
     ///
-    /// @param includesPruned whether to include the ids that removed secrets, configs and networks would have
+    /// @param includesPruned whether to include the IDs that removed secrets, configs and networks would have
     private Set<Id<Revision>> listEntries(List<StackRelease> releases, boolean includesPruned) {
         StackHistory history = history();
         Set<Id<Revision>> entries = new LinkedHashSet<>();

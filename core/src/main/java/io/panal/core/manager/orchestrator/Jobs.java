@@ -21,7 +21,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 
-/// Keeps the tasks of jobs, which must succeed once in each iteration.
+/// Creates and stops the tasks of replicated and global jobs. Each task must succeed once per iteration (run) of
+/// the job.
 final class Jobs {
     private Jobs() {}
 
@@ -32,21 +33,22 @@ final class Jobs {
         };
     }
 
-    /// The desired state of a service's tasks: a job's tasks should complete, all others should run.
+    /// Returns the desired state of a service's tasks: `COMPLETE` for a job, and `RUNNING` otherwise.
     static TaskState desiredTaskState(Service service) {
         return isJob(service) ? TaskState.COMPLETE : TaskState.RUNNING;
     }
 
+    /// Returns the number of the job's current run; 0 for other services.
     static long iteration(Service service) {
         return service.jobStatus().map(Service.JobStatus::jobIteration).orElse(0L);
     }
 
-    /// How many tasks must succeed in an iteration.
+    /// Returns how many tasks must succeed in one iteration of the job.
     static long totalCompletions(Mode.ReplicatedJob job) {
         return job.totalCompletions().or(job::maxConcurrent).orElse(1L);
     }
 
-    /// Whether tasks of the job are running or will run, in any iteration that has started.
+    /// Returns true if any started iteration of the job has tasks that are running or yet to run.
     static boolean isUnderWay(Service service, View view) {
         if (view.tasksOf(service.id()).stream().anyMatch(Task::isLive)) {
             return true;
@@ -61,11 +63,13 @@ final class Jobs {
                         < totalCompletions(job);
     }
 
-    /// A job with a schedule waits for its first scheduled time.
+    /// Returns true if the job has started an iteration. A scheduled job waits for the first scheduled time.
     private static boolean hasBegun(Service service) {
         return service.jobStatus().flatMap(Service.JobStatus::lastExecution).isPresent();
     }
 
+    /// Plans the missing tasks of a replicated job, and the stop of superseded iterations. Reads all tasks of the
+    /// job.
     static Plan reconcileReplicated(Service service, Mode.ReplicatedJob job, Turn turn) {
         Plan.Builder plan = turn.newPlan();
         NavigableMap<Long, NavigableMap<Slot.Key, Slot>> iterations =
@@ -80,8 +84,10 @@ final class Jobs {
         return plan.build();
     }
 
-    /// As [#reconcileReplicated] for a job without a schedule, by the state's counts instead of its tasks. Tasks
-    /// of a former iteration count too, and so delay new ones until [#reconcileReplicated] has stopped them.
+    /// Plans the next tasks of an unscheduled replicated job like [#reconcileReplicated], but from the view's
+    /// counters instead of all tasks.
+    ///
+    /// Tasks of a previous iteration count too, and so delay new tasks until stopped by [#reconcileReplicated].
     static Plan reconcileReplicatedByCounts(Service service, Mode.ReplicatedJob job, Turn turn) {
         Plan.Builder plan = turn.newPlan();
         Slots.Count count = turn.view().countOf(service.id());
@@ -99,8 +105,10 @@ final class Jobs {
         return plan.build();
     }
 
-    /// A former iteration ends if something of it was given up, if it is from before an update, or if the
-    /// reaper has begun to delete it, which it does from the first slot on.
+    /// Returns true if a previous iteration should still get new tasks.
+    ///
+    /// The iteration ends if any slot was abandoned or predates an update, or if the reaper has begun deleting the
+    /// iteration, which starts at the first slot.
     private static boolean shouldContinueIteration(NavigableMap<Slot.Key, Slot> slots, Service service) {
         return !slots.isEmpty()
                 && slots.firstKey().number() == 0
@@ -111,6 +119,7 @@ final class Jobs {
         return slot.newest().origin().revision().equals(service.revision());
     }
 
+    /// One numbered run of a replicated job.
     private record Iteration(Service service, Mode.ReplicatedJob job, long number) {}
 
     private static void createMissingTasks(Iteration iteration, NavigableMap<Slot.Key, Slot> slots, Turn turn, Plan.Builder plan) {
@@ -128,10 +137,10 @@ final class Jobs {
         }
     }
 
-    /// Keeps one task on each node that existed when the iteration started. If a node was drained or restarted and
-    /// lost its task, it gets another one.
+    /// Plans one task of a global job on each eligible node that existed when the iteration started. A node that
+    /// lost the task through a drain or restart gets a new task.
     ///
-    /// @param tasks the tasks on `nodes`
+    /// @param tasks the job's tasks on `nodes`
     static Plan reconcileGlobal(Service service, Collection<Task> tasks, Collection<Node> nodes, Turn turn) {
         Restarts restarts = new Restarts(turn.view(), turn);
         Plan.Builder plan = turn.newPlan();
@@ -153,7 +162,8 @@ final class Jobs {
         return plan.build();
     }
 
-    /// The iterations that continue, including the present one. The tasks of all others are stopped.
+    /// Returns the slots of the current iteration and of the iterations that may overlap, and plans the stop of
+    /// all other iterations' tasks.
     private static NavigableMap<Long, NavigableMap<Slot.Key, Slot>> retainActiveIterations(
             Service service, Collection<Task> all, Plan.Builder plan) {
         Optional<Overlap> overlap = service.spec().extensions().schedule().map(Schedule::overlapPolicy);
@@ -178,7 +188,7 @@ final class Jobs {
         return slots;
     }
 
-    /// Stops running tasks. Tasks that have ended stay as the history of a job with a schedule.
+    /// Plans the stop of a previous iteration's live tasks. Ended tasks remain as the history of a scheduled job.
     private static void stopLiveTasks(List<Task> previous, Plan.Builder plan) {
         for (Task task : previous) {
             if (task.isLive() && plan.hasRoom()) {

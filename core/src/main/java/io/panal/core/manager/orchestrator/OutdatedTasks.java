@@ -23,24 +23,27 @@ import java.util.TreeMap;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Decides whether a task differs from its service's present spec.
+/// Decides whether a task differs from the service's current spec, and therefore must be replaced.
 public final class OutdatedTasks {
     private final View view;
     private final Service service;
     private final Revision current;
-    /// Whether each earlier revision equals the present one but for its placement. Many tasks have the same.
+    /// Caches whether each earlier revision equals the current revision apart from placement. Many tasks share a
+    /// revision.
     private final Map<Id<Revision>, Boolean> sameSpecs = new TreeMap<>();
 
     private final List<Id<Network>> networks;
-    /// Tasks that ran before an update that they are to follow (`depends_on` with `restart`).
+    /// The time of a dependency's last update (`depends_on` with `restart`). Tasks that started earlier are
+    /// outdated.
     private final Optional<Instant> restartCutoff;
 
-    /// Tasks that a rebalance replaces.
+    /// The tasks that count as outdated because a rebalance moves the tasks.
     private final Set<Id<Task>> rebalancedTasks;
 
-    /// Parsed at the first use, because most examinations need none.
+    /// The current placement constraints, parsed lazily because most checks need no constraints.
     private Optional<List<Constraint>> constraints = Optional.empty();
 
+    /// Creates a check against the service's current revision in `view`.
     public OutdatedTasks(View view, Service service) {
         this(view, service, Collections.emptyNavigableSet());
     }
@@ -55,6 +58,8 @@ public final class OutdatedTasks {
         this.restartCutoff = Dependencies.findRestartCutoff(service, view);
     }
 
+    /// Returns true if the task must be replaced because of a changed spec, changed networks, a rebalance or an
+    /// updated dependency.
     public boolean isOutdated(Task task) {
         return hasOutdatedSpec(task)
                 || isOnOtherNetworks(task)
@@ -66,7 +71,8 @@ public final class OutdatedTasks {
                         .isPresent();
     }
 
-    /// Changed constraints alone do not make a task outdated if its node meets them (swarmkit, `IsTaskDirty`).
+    /// Returns true if the task's spec differs from the current spec. A change of only the constraints does not
+    /// count if the task's node meets the new constraints (swarmkit's `IsTaskDirty`).
     private boolean hasOutdatedSpec(Task task) {
         if (task.origin().revision().equals(service.revision())) {
             return false;
@@ -88,7 +94,7 @@ public final class OutdatedTasks {
         return node.isEmpty() || !Constraint.allMatch(constraints.orElseThrow(), node.get());
     }
 
-    /// Whether the service has only got the digest of the image that this task runs by its tag.
+    /// Returns true if the only spec change pins the image to the digest that the task is already running by tag.
     private boolean differsOnlyByDigest(Task task, Revision revision) {
         String digest = task.status().imageDigest();
         return !digest.isEmpty()

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 
 /// Decides whether tasks may stay on their nodes after the nodes have changed.
 ///
-/// Create a new instance for each turn; it keeps parsed constraints.
+/// Each turn needs a new instance, because parsed constraints are cached.
 final class Placement {
     private final View view;
     private final NavigableMap<Id<Revision>, List<Constraint>> constraints = new TreeMap<>();
@@ -23,9 +23,9 @@ final class Placement {
         this.view = view;
     }
 
-    /// Whether a task's node is gone, down or drained, or no longer meets the task's constraints; or whether
-    /// the task
-    /// must follow a volume. On a drained node, it runs on while its volumes are copied.
+    /// Returns true if a task must leave the node: the node is removed, down or drained, or violates the task's
+    /// constraints, or the task must follow a volume. On a drained node, a task keeps running while the task's
+    /// volumes are copied.
     boolean isMisplaced(Task task) {
         Optional<Id<Node>> at = task.nodeId();
         if (at.isEmpty()) {
@@ -44,7 +44,7 @@ final class Placement {
                 || !Constraint.allMatch(constraintsOf(task.origin().revision()), node.get());
     }
 
-    /// Whether a volume of the task is no longer on its node, or is about to leave it.
+    /// Returns true if a pinned volume of the task has left the task's node, or is about to leave.
     boolean mustFollowVolume(Task task) {
         return task.isAssigned()
                 && VolumeClaims.of(task, view).stream()
@@ -56,7 +56,7 @@ final class Placement {
                 .anyMatch(volume -> volume.transfer().isPresent());
     }
 
-    /// Whether a task's node is unreachable, so that the leader does not wait for the task's end.
+    /// Returns true if the task's node is down or removed, so that the leader does not wait for the task to end.
     boolean isLost(Task task) {
         return task.nodeId()
                 .filter(at -> view.nodes()

@@ -16,23 +16,25 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Handles commands that run once for a service before any task of a revision starts. The first task runs them,
-/// and the other tasks wait until the first one is running.
+/// Coordinates the `pre_start` commands that run once per service revision, before any task starts. The first task
+/// runs the commands, and the other tasks wait until the first task is running.
 public final class PreStartHooks {
     private static final String WAIT_MESSAGE = "waits for the pre_start commands of its service";
 
     private final View view;
+    /// Caches the task that runs the commands, per revision and job iteration.
     private final NavigableMap<Task.Origin, Optional<Id<Task>>> firstTasks = new TreeMap<>(Dependencies.BY_RUN);
 
-    /// When the first task of each run began to run.
+    /// Caches when the first task began to run, per revision and job iteration.
     private final NavigableMap<Task.Origin, Instant> firstStartTimes = new TreeMap<>(Dependencies.BY_RUN);
 
-    /// Remembers what it has read of this one state.
+    /// Creates an instance that caches results for one cluster state.
     public PreStartHooks(View view) {
         this.view = view;
     }
 
-    /// Why a task must not get a node yet; empty if it may.
+    /// Returns a status message if the task must not be scheduled before another task has run the `pre_start`
+    /// commands; otherwise empty.
     Optional<String> findWaitReason(Task task) {
         return firstTasks.computeIfAbsent(task.origin(), this::chooseFirstTask)
                 .filter(first -> !first.equals(task.id()))
@@ -46,8 +48,8 @@ public final class PreStartHooks {
                         .anyMatch(hook -> !hook.perReplica());
     }
 
-    /// Notes in the revision that its commands have run and its [Dependencies] were met, before the tasks that
-    /// show this are deleted.
+    /// Records in the revision that the `pre_start` commands have run and the [Dependencies] were met, before the
+    /// tasks that prove this are deleted.
     static void markRevisionPrepared(Service service, View view, Plan.Builder plan) {
         Revision revision = view.revisions().require(service.revision());
         boolean hasWaited = !revision.isPrepared()
@@ -61,7 +63,8 @@ public final class PreStartHooks {
         }
     }
 
-    /// The only task that may start; empty if all may.
+    /// Returns the only task that may start, in order to run the `pre_start` commands; empty if all tasks may
+    /// start.
     private Optional<Id<Task>> chooseFirstTask(Task.Origin run) {
         if (!hasPendingHooks(view.revisions().require(run.revision()))) {
             return Optional.empty();
@@ -80,7 +83,8 @@ public final class PreStartHooks {
                         .map(Task::id);
     }
 
-    /// The settings for a task's node, without the commands that another task of the revision has already run.
+    /// Returns the hooks and host options to send to a task's node, without the once-per-revision commands that
+    /// another task has already run.
     public Optional<TaskExtensions> extensionsFor(Task task) {
         return view.revisionOf(task).extensions().map(extensions -> {
             boolean isAny = extensions.hooks().preStart().stream().anyMatch(hook -> !hook.perReplica());
@@ -90,6 +94,7 @@ public final class PreStartHooks {
         });
     }
 
+    /// Returns true if no task of the same revision and job iteration began to run before this task.
     private boolean isFirst(Task task) {
         Instant earliest = firstStartTimes.computeIfAbsent(
                 task.origin(),

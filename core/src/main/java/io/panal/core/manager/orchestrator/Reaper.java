@@ -25,6 +25,7 @@ final class Reaper {
 
     private Reaper() {}
 
+    /// Plans the deletion of removed tasks that have ended, and of old tasks beyond the task history limit.
     static Plan reconcile(Id<Service> service, Collection<Task> tasks, Collection<Slot> slots, Turn turn) {
         View view = turn.view();
         Plan.Builder plan = turn.newPlan();
@@ -63,7 +64,7 @@ final class Reaper {
         return plan.build();
     }
 
-    /// The start of an update or a rebalance that has not ended.
+    /// Returns the start time of the service's unfinished update or rebalance, if any.
     private static Optional<Instant> replacingSince(Service service) {
         return service.updateStatus()
                 .filter(status -> status.completedAt().isEmpty())
@@ -71,7 +72,8 @@ final class Reaper {
                 .or(() -> service.rebalanceUnderWay().map(Rebalance::startedAt));
     }
 
-    /// For a job with a schedule, the history limit also limits the number of iterations.
+    /// Returns the finished iterations of a scheduled job that exceed the task history limit, which also limits
+    /// the number of iterations.
     private static NavigableSet<Long> findExpiredIterations(Id<Service> service, long historyLimit, View view) {
         if (view.services()
                 .find(service)
@@ -115,7 +117,8 @@ final class Reaper {
         }
     }
 
-    /// An update needs the last task before its start and the first one after it to measure its progress.
+    /// Returns true if the task is the slot's last task before a running update, or the first task after the
+    /// update's start. The update needs both to measure progress.
     private static boolean isNeededForUpdateProgress(Slot slot, Task task, Optional<Instant> updateStart) {
         if (updateStart.isEmpty()) {
             return false;
@@ -129,7 +132,8 @@ final class Reaper {
         return index == split - 1 || index == split;
     }
 
-    /// Must run after tasks were deleted.
+    /// Plans the deletion of a service's revisions that no task, current spec or rollback needs. Must run after
+    /// tasks are deleted.
     static Plan deleteUnusedRevisions(Id<Service> service, Turn turn) {
         View view = turn.view();
         Plan.Builder plan = turn.newPlan();

@@ -36,12 +36,13 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Carries out a service's [Rebalance] by the rules of its updates.
+/// Moves a service's tasks to other nodes as planned in a [Rebalance], following the service's update config.
 ///
-/// It keeps nothing between turns. It never changes the spec: if moved tasks fail, the failure
-/// actions `pause` and `rollback` both end it, and the other tasks stay where they are.
+/// The rebalancer keeps no state between turns, and never changes the spec. If moved tasks fail, the failure
+/// actions `pause` and `rollback` both end the rebalance, and the remaining tasks stay in place.
 public final class Rebalancer {
-    /// A node that has failed to take a member gets the next one after this time, or when it has changed.
+    /// The delay before an automatic rebalance retries a target node after a failed move, unless the node has
+    /// changed.
     private static final Duration RETRY_DELAY = Duration.ofMinutes(10);
 
     private final Service service;
@@ -53,9 +54,9 @@ public final class Rebalancer {
     private final Map<Integer, Rebalance.Move> moves = new TreeMap<>();
     private final NavigableSet<Id<Task>> tasksToMove = new TreeSet<>();
 
-    /// What a rebalance would do.
+    /// The preview of a rebalance: the task moves that would happen.
     ///
-    /// @param staying why tasks of a service stay where they are, whether or not they are well placed
+    /// @param staying the reason, per service, why tasks cannot move, whether or not the tasks are well placed
     public record Proposal(RebalancePlanner.Moves moves, NavigableMap<Id<Service>, String> staying) {}
 
     private Rebalancer(Service service, Rebalance rebalance, Turn turn) {
@@ -71,6 +72,8 @@ public final class Rebalancer {
         this.updater = new Updater(service, turn, new OutdatedTasks(view, service, tasksToMove), plan);
     }
 
+    /// Computes which tasks a rebalance would move, without changing the state.
+    ///
     /// @param serviceIds the services whose tasks may move; empty for all
     public static Proposal propose(List<Id<Service>> serviceIds, View view) {
         NavigableMap<Id<Service>, List<Task>> movable = new TreeMap<>();
@@ -97,13 +100,17 @@ public final class Rebalancer {
         return new Proposal(RebalancePlanner.plan(movable, view), staying);
     }
 
+    /// Returns the service's running tasks that are not being replaced.
     private static Stream<Task> steadyTasks(Service service, View view) {
         return Slot.of(view.tasksOf(service.id())).values().stream()
                 .filter(slot -> slot.desired().size() == 1 && slot.isRunning())
                 .map(slot -> slot.desired().getFirst());
     }
 
-    /// A member takes its volumes along, if nothing else needs them, and it leaves no files behind.
+    /// Returns true if pinned volumes prevent moving the task.
+    ///
+    /// A replica of a service with a disruption budget can move together with the volumes, if no other task needs
+    /// the volumes and no files stay behind.
     private static boolean isPinned(Task task, View view) {
         List<Volume> volumes = VolumeClaims.of(task, view);
         if (volumes.isEmpty()
@@ -120,8 +127,8 @@ public final class Rebalancer {
                 || Transfers.checkWritableBindMounts(group, volumes.getFirst()).isPresent();
     }
 
-    /// Begins a rebalance of a service with a disruption budget, when all members are well and some share a node
-    /// without need. Only volumes that may move at a drain move unasked.
+    /// Starts an automatic rebalance of a service with a disruption budget, when all replicas are healthy and some
+    /// needlessly share a node. Only volumes that may move at a drain are moved automatically.
     static Plan spreadMembers(Service service, Turn turn) {
         View view = turn.view();
         if (service.spec().maxUnavailable().isEmpty()
@@ -148,7 +155,8 @@ public final class Rebalancer {
         return plan.build();
     }
 
-    /// A volume that is not pinned, or a directory of the node, would be empty elsewhere.
+    /// Returns true if all data that the task writes would move with the task. An unpinned volume or a bind mount
+    /// would be empty on another node.
     private static boolean canMoveAutomatically(Task task, View view) {
         List<Volume> volumes = VolumeClaims.of(task, view);
         long written = view.revisionOf(task).spec().mounts().stream()
@@ -164,6 +172,7 @@ public final class Rebalancer {
                 .anyMatch(volume -> volume.transfer().isPresent());
     }
 
+    /// Returns true if a recent rebalance has tried the same, unchanged target node, or has caused a task failure.
     private static boolean isInRetryDelay(Id<Node> target, Service service, Turn turn) {
         Meta changed = turn.view().nodes().require(target).meta();
         return service.rebalance()
@@ -175,12 +184,14 @@ public final class Rebalancer {
                 .isPresent();
     }
 
-    /// Then all nodes wait, changed or not: two on which members fail would take turns without a pause.
+    /// Returns true if a task has failed since the start of an aborted rebalance. The retry delay then applies to
+    /// all nodes, changed or not; otherwise two nodes on which replicas fail would alternate without a pause.
     private static boolean causedTaskFailure(Rebalance last, Service service, View view) {
         return !last.message().isEmpty()
                 && view.failuresOf(service.revision()).stream().anyMatch(last::isCreatedSinceStart);
     }
 
+    /// Returns why the service cannot be rebalanced now; empty if a rebalance may start.
     private static Optional<String> findBlocker(Service service, View view) {
         if (service.rebalanceUnderWay().isPresent()) {
             return Optional.of("an earlier rebalance still moves its tasks");
@@ -195,7 +206,9 @@ public final class Rebalancer {
                 .map(reason -> "new tasks would not start: " + reason);
     }
 
-    /// Begins the moves of [#propose].
+    /// Starts a user's rebalance, with the moves that [#propose] computes.
+    ///
+    /// @param serviceIds the services whose tasks may move; empty for all
     public static void begin(List<Id<Service>> serviceIds, Turn turn) {
         propose(serviceIds, turn.view()).moves().byService().forEach((id, moves) -> {
             Service service = turn.view().services().require(id);
@@ -204,6 +217,8 @@ public final class Rebalancer {
         });
     }
 
+    /// Plans the next moves of the service's running rebalance, or ends the rebalance if an update has begun.
+    ///
     /// @param slots all slots of the service
     static Plan reconcile(Service service, Collection<Slot> slots, Turn turn) {
         if (service.rebalanceUnderWay().isEmpty()) {
@@ -221,6 +236,8 @@ public final class Rebalancer {
         return rebalancer.plan.build();
     }
 
+    /// Starts as many moves as the update parallelism allows, or ends the rebalance after a failure or the last
+    /// move.
     private void advance(List<Slot> slots) {
         UpdateConfig rules = service.spec().updateConfig().orElse(ServiceSpec.DEFAULT_UPDATE);
         Duration monitor = Updater.monitorPeriod(rules);
@@ -281,7 +298,8 @@ public final class Rebalancer {
         }
     }
 
-    /// Its volumes would tie a member for good to the node on which it fails.
+    /// Moves a failed task's volumes back to the original node. Otherwise the volumes would permanently tie the
+    /// replica to the node on which the replica fails.
     private void returnVolumes(Task failed) {
         Rebalance.Move move = Objects.requireNonNull(moves.get(failed.origin().slot()));
         List<Volume> volumes = VolumeClaims.of(failed, view);
@@ -314,7 +332,8 @@ public final class Rebalancer {
                         .stream());
     }
 
-    /// Whether the planned task still runs, and the planned node still has room.
+    /// Returns true if the task in the slot's planned move is still running and movable, and the target node still
+    /// has room.
     private boolean canMove(Slot slot) {
         Rebalance.Move move = Objects.requireNonNull(moves.get(slot.key().number()));
         return slot.isRunning()
@@ -327,7 +346,8 @@ public final class Rebalancer {
                 view.nodes().find(node).stream().toList(), view.revisions().require(service.revision()), view);
     }
 
-    /// In start-first order, stops the old task when the new one runs, or the new one if no node takes it.
+    /// Completes a start-first move: stops the old task once the new task runs, or stops the new task if no node
+    /// accepts the new task.
     private void finishStartFirst(Slot slot) {
         Task fresh = slot.desired().getLast();
         boolean isRefused = fresh.status().state() == TaskState.PENDING
@@ -337,12 +357,16 @@ public final class Rebalancer {
         }
     }
 
+    /// Stops the slot's old task if the new task is ready, and otherwise stops the new task.
     private void stopSpareTask(Slot slot) {
         Task fresh = slot.desired().getLast();
         Task spare = fresh.status().isReady() ? slot.desired().getFirst() : fresh;
         plan.put(spare.withDesiredState(TaskState.SHUTDOWN));
     }
 
+    /// Ends the rebalance, leaving one task in each slot.
+    ///
+    /// @param reason the cause of an early end; empty on success
     private void end(List<Slot> slots, String reason) {
         for (Slot slot : slots) {
             if (slot.desired().size() > 1

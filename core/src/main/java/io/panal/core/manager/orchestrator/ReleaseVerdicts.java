@@ -26,36 +26,45 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/// Judges the releases of stacks. It reads only those whose verdict is open.
+/// Determines whether each release (recorded deployment) of a stack has succeeded or failed. Reads only the
+/// releases whose verdict is not final.
 public final class ReleaseVerdicts {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+    /// The number of evaluated tasks that lengthens the time to the next poll by one interval.
     private static final int TASKS_PER_INTERVAL = 5_000;
     private static final Duration START_TIMEOUT = Duration.ofMinutes(10);
 
-    /// For so long a failed release can still succeed: its tasks may only have crashed until their database ran.
+    /// The time within which a failed release can still succeed. The tasks may, for example, have crashed only
+    /// until the database was running.
     private static final Duration RECOVERY_TIMEOUT = Duration.ofHours(1);
 
     private static final int CRASH_LOOP_THRESHOLD = 3;
     private static final Outcome SUCCESS = new Outcome(Verdict.SUCCEEDED, "", "", false);
 
     private Instant nextPollAt = Instant.EPOCH;
-    /// The releases of deployers' stacks whose poll is due.
+    /// The queue of releases of deployers' stacks that are due for evaluation within the deployers' CPU budget.
     private final DeferredWork<Id<Revision>> deferred = new DeferredWork<>();
 
-    /// Verdicts that judge a release only when one of its updates ends.
+    /// Creates an instance that never polls, and evaluates a release only when an update of one of the services
+    /// ends.
     public static ReleaseVerdicts withoutPolling() {
         var verdicts = new ReleaseVerdicts();
         verdicts.nextPollAt = Instant.MAX;
         return verdicts;
     }
 
+    /// Returns when releases must next be evaluated; empty if all verdicts are final.
     public Optional<Instant> wakeAt(View view) {
         return view.openReleases().isEmpty()
                 ? Optional.empty()
                 : Optional.of(nextPollAt.isBefore(deferred.wakeAt()) ? nextPollAt : deferred.wakeAt());
     }
 
-    /// @param examined the services of this turn. The next turn may overwrite the reason of a rollback
+    /// Updates the verdicts of the open releases that are due for a poll, or in which a service's update has just
+    /// ended.
+    ///
+    /// @param examined the services reconciled in this turn; evaluated at once, because the next turn may
+    ///     overwrite the reason for a rollback
     public void reconcile(Turn turn, List<Id<Service>> examined) {
         View view = turn.view();
         if (view.openReleases().isEmpty()) {
@@ -97,6 +106,8 @@ public final class ReleaseVerdicts {
         }
     }
 
+    /// Stores a release's changed verdict, or erases the history of a stack that has no services after the start
+    /// timeout.
     private static void updateVerdict(StackRelease release, View view, Turn turn) {
         var writer = new HistoryWriter(release.origin().stack(), turn);
         if (view.servicesOfStack(writer.stack()).isEmpty()
@@ -113,6 +124,7 @@ public final class ReleaseVerdicts {
         }
     }
 
+    /// Returns a release's current verdict, which is the worst verdict among the release's services.
     static Outcome evaluate(StackRelease release, View view, Turn turn) {
         Optional<Turn.Suspect> suspect = turn.suspect();
         var history = new StackHistory(release.origin().stack(), view);
@@ -127,14 +139,17 @@ public final class ReleaseVerdicts {
         return all.stream().min(Comparator.comparing(Outcome::verdict)).orElse(Outcome.PENDING);
     }
 
-    /// A repair by hand does not make a release good.
+    /// Returns the final verdict for a release whose service was changed or removed afterwards. A failed release
+    /// stays failed, because a manual fix does not make the release good.
     private static Outcome supersededVerdict(StackRelease release, String service) {
         return release.judgement().verdict() == Verdict.FAILED
                 ? release.judgement().asFinal()
                 : new Outcome(Verdict.SUPERSEDED, service, "somebody has changed it meanwhile", false);
     }
 
-    /// @return empty if the service is no longer that of the release
+    /// Returns the verdict for one service of a release.
+    ///
+    /// @return empty if the service's task template no longer matches the release
     private static Optional<Outcome> evaluateService(
             Service service, Optional<Member> member, StackRelease release, View view, Turn turn) {
         String name = service.spec().name();
@@ -226,7 +241,8 @@ public final class ReleaseVerdicts {
                 .orElse(service.updateStatus().orElseThrow().message());
     }
 
-    /// The error of the task that has ended a service's update, as long as that task is stored.
+    /// Returns the error of the task that made a service's update pause or roll back; empty once that task is
+    /// deleted.
     public static Optional<String> failureOfUpdate(Service service, View view) {
         Instant since =
                 service.updateStatus().flatMap(Service.UpdateStatus::startedAt).orElse(Instant.EPOCH);

@@ -15,12 +15,16 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/// Keeps as many slots as a service has replicas.
+/// Scales a replicated service up or down, so that the number of slots equals the replica count.
 final class ReplicatedOrchestrator {
+    /// A slot with the sort keys for a scale-down.
+    ///
+    /// @param idle whether the slot has no running task
+    /// @param indexOnNode the slot's position among the service's slots on the same node, from 1
     private record RankedSlot(Slot slot, boolean idle, int indexOnNode) {}
 
-    /// The last tasks in this order are removed first: those that are not running, then those on nodes with many
-    /// tasks of the service.
+    /// Sorts the slots to keep in a scale-down first. Slots that are not running are removed first, then slots on
+    /// nodes with many tasks of the service.
     private static final Comparator<RankedSlot> KEEP_ORDER = Comparator.comparing(RankedSlot::idle)
             .thenComparingInt(RankedSlot::indexOnNode)
             .thenComparing(ranked -> ranked.slot().key());
@@ -44,7 +48,7 @@ final class ReplicatedOrchestrator {
         return plan.build();
     }
 
-    /// Uses the lowest free slot numbers first, like Swarm.
+    /// Plans the tasks for new slots, using the lowest free slot numbers first, like Swarm.
     private static void addSlots(Service service, long missing, UsedNumbers taken, Turn turn, Plan.Builder plan) {
         long number = 0;
         for (int opened = 0; opened < missing && plan.hasRoom(); opened++) {
@@ -68,7 +72,8 @@ final class ReplicatedOrchestrator {
         return ranked.stream().sorted(KEEP_ORDER).skip(replicas).map(RankedSlot::slot).toList();
     }
 
-    /// Stops tasks permanently. Deletes tasks without a node immediately.
+    /// Plans the permanent removal of tasks. Ended and unassigned tasks are deleted at once, and the others get
+    /// the desired state `REMOVE`.
     static void removeTasks(Collection<Task> tasks, Plan.Builder plan) {
         for (Task task : tasks) {
             if (!plan.hasRoom()) {

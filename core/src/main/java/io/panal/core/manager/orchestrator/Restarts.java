@@ -24,20 +24,22 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/// Decides whether and when a task that ended or lost its node is replaced.
+/// Applies the restart policy: decides whether and when to replace a task that has ended or lost the node.
 ///
 /// Restart attempts are counted from the tasks in the slot, so that a new leader continues the count.
 final class Restarts {
     private static final Duration DEFAULT_DELAY = Duration.ofSeconds(5);
 
-    /// The delays of a crash loop double between these two, like those of Docker's containers.
+    /// The initial restart delay of a crash loop. The delay doubles up to [#LONGEST_BACKOFF], as for Docker's
+    /// containers.
     private static final Duration FIRST_BACKOFF = Duration.ofMillis(100);
 
     private static final Duration LONGEST_BACKOFF = Duration.ofMinutes(1);
-    /// Ends a member's backoff at 6.4 seconds: its failures may be those of the others, which need it when they
-    /// return.
+    /// Caps the restart backoff of a quorum-based service's member at 6.4 seconds. The member may fail only
+    /// because peers are down, and returning peers need the member.
     private static final int MEMBER_CRASHES_MAX = 7;
-    /// More than a quorum has with its history, and few enough to read for each failure.
+    /// Limits the tasks scanned to align the restarts of a quorum-based service. The limit exceeds a quorum with
+    /// task history, yet is cheap enough for each failure.
     private static final int MEMBER_TASKS_MAX = 256;
 
     private final View view;
@@ -50,8 +52,8 @@ final class Restarts {
         this.placement = new Placement(view);
     }
 
-    /// Stops the tasks of a slot that have ended or may not stay, and creates a replacement if the restart policy
-    /// allows it.
+    /// Stops a slot's tasks that have ended or must leave the node, and creates a replacement if the restart
+    /// policy allows a restart.
     void replaceEndedTasks(Service service, Slot slot, DisruptionBudget budget, Plan.Builder plan) {
         List<Task> toStop = new ArrayList<>();
         for (Task task : slot.desired()) {
@@ -71,7 +73,8 @@ final class Restarts {
         }
     }
 
-    /// A move has asked the budget before it held the volume.
+    /// Returns true if a task is misplaced and the disruption budget allows stopping the task now. A task that
+    /// follows a volume always stops, because the volume move has already consulted the budget.
     private boolean mustLeave(Task task, DisruptionBudget budget, Plan.Builder plan) {
         if (!placement.isMisplaced(task)) {
             return false;
@@ -84,8 +87,9 @@ final class Restarts {
         return mayGo;
     }
 
-    /// Returns whether another member is about to leave the task's node with its volume. That one goes first,
-    /// because it returns its share of the budget, and a member that waits for its node does not.
+    /// Returns true if another replica is about to leave the task's node together with a volume. That replica has
+    /// priority: a moved replica frees the disruption budget again, whereas a replica that waits for the node does
+    /// not.
     private boolean isSiblingMoving(Task task) {
         return view.mounts()
                 .namesOf(task.serviceId())
@@ -95,13 +99,15 @@ final class Restarts {
                         && volume.owner().equals(task.nodeId()));
     }
 
-    /// Whether a job's task has succeeded.
+    /// Returns true if the task belongs to a job and has succeeded.
     private static boolean isCompletedJobTask(Service service, Task task) {
         return Jobs.isJob(service) && task.status().state() == TaskState.COMPLETE;
     }
 
-    /// If a replacement ends before its delay is over, it keeps its slot until then. Otherwise a task that fails
-    /// during its preparation would be replaced again and again without delay.
+    /// Returns true if the task has ended and the task's own restart delay has elapsed; schedules a recheck during
+    /// the delay.
+    ///
+    /// Without this wait, a task that fails during preparation would be replaced in a tight loop.
     private boolean isDueForReplacement(Task task, Plan.Builder plan) {
         Instant start = earliestStart(task);
         if (task.isEnded() && start.isAfter(turn.now())) {
@@ -111,13 +117,15 @@ final class Restarts {
         return task.isEnded();
     }
 
+    /// Returns when a task's restart delay ends, corrected for clock jumps.
     private Instant earliestStart(Task task) {
         Instant made = task.meta().createdAt();
         Duration delay = Duration.between(made, task.pace().startAfter().orElse(made));
         return turn.adjustForClockJumps(made).plus(delay);
     }
 
-    /// Whether the lost task was the new one of a start-first update, so that only old tasks are left.
+    /// Returns true if the lost task was the new task of a start-first update, so that only old tasks remain in
+    /// the slot.
     private static boolean leavesOnlyOldTasks(Service service, Task lost, List<Task> remaining) {
         Id<Revision> current = service.revision();
         return lost.origin().revision().equals(current)
@@ -182,6 +190,8 @@ final class Restarts {
         return placement.mustFollowVolume(lost) ? ReplacementReason.VOLUME : ReplacementReason.UNSUITABLE_NODE;
     }
 
+    /// Returns true if the service looks like a quorum-based cluster: the service has a disruption budget, or
+    /// per-slot host names and a health check.
     private static boolean mayNeedQuorum(Service service) {
         return service.spec().maxUnavailable().isPresent()
                 || service.spec().taskTemplate().containerSpec().stream()
@@ -189,7 +199,8 @@ final class Restarts {
                                 && container.healthcheck().isPresent());
     }
 
-    /// Members that fail without each other could take turns for ever, so one starts with the next that waits.
+    /// Returns the start time of the service's next waiting task, or `latest` if that is earlier. Members that
+    /// fail without each other could otherwise alternate forever.
     private Instant alignStartWithPeers(Service service, Instant latest) {
         return view.tasksOf(service.id()).stream()
                 .limit(MEMBER_TASKS_MAX)
@@ -200,7 +211,8 @@ final class Restarts {
                 .orElse(latest);
     }
 
-    /// The length of the slot's crash loop after a task is lost. A stable run or an update ends the loop.
+    /// Returns the length of the slot's crash loop, including the lost task. A stable run or an update resets the
+    /// count to 0.
     private int countConsecutiveCrashes(Service service, Task lost) {
         Instant end = lost.isEnded() ? turn.adjustForClockJumps(lost.status().timestamp()) : turn.now();
         boolean wasStable = lost.pace()
@@ -213,14 +225,15 @@ final class Restarts {
         return lost.pace().crashes() + (hasExitedByItself(lost) && !awaitsStandby(lost) ? 1 : 0);
     }
 
-    /// People repeat a command by a restart delay, and rely on its period.
+    /// Returns true if a task has succeeded and has a restart delay of at least a second. Users repeat commands
+    /// this way and rely on the period, so no backoff applies.
     private boolean isPeriodic(Task ended) {
         return ended.status().state() == TaskState.COMPLETE
                 && policyOf(ended).delay().orElse(DEFAULT_DELAY).toSeconds() >= 1;
     }
 
-    /// The policy's delay, or the backoff if that is longer. A policy that counts attempts in a window gets no
-    /// backoff, because slower attempts would never reach its limit.
+    /// Returns the longer of the policy's delay and the exponential backoff. A policy that counts attempts in a
+    /// window gets no backoff, because slower attempts would never reach the limit.
     private static Duration restartDelay(RestartPolicy policy, int crashes) {
         Duration least = policy.delay().orElse(DEFAULT_DELAY);
         boolean hasWindow = policy.maxAttempts().orElse(0L) > 0
@@ -232,15 +245,16 @@ final class Restarts {
         return Collections.max(List.of(least, Collections.min(List.of(doubled, LONGEST_BACKOFF))));
     }
 
-    /// Whether the task ended by itself, and neither lost its node nor went down with its host.
+    /// Returns true if the task has ended on its own, even successfully, rather than by losing the node or
+    /// shutting down with the host.
     private static boolean hasExitedByItself(Task task) {
         return task.isEnded()
                 && task.status().state() != TaskState.ORPHANED
                 && task.status().state() != TaskState.SHUTDOWN;
     }
 
-    /// Returns whether a task has failed on a disk that takes no writes, and has a standby. That neither uses up
-    /// an attempt nor lengthens the backoff, because the service is not at fault.
+    /// Returns true if a task has failed on an unwritable disk, and the task's volume has a standby. Such a
+    /// failure neither uses up a restart attempt nor lengthens the backoff, because the service is not at fault.
     private boolean awaitsStandby(Task lost) {
         boolean hasFaultyDataRoot = lost.nodeId()
                 .flatMap(view.nodes()::find)
@@ -255,6 +269,8 @@ final class Restarts {
         return view.revisionOf(task).spec().restart();
     }
 
+    /// Returns the times of recent restarts that the replacement task inherits, for enforcing the maximum number
+    /// of attempts.
     private List<Instant> restartTimes(Service service, Task lost) {
         long counted = policyOf(lost).maxAttempts().orElse(0L);
         if (counted <= 0 || !lost.origin().revision().equals(service.revision())) {
@@ -268,7 +284,7 @@ final class Restarts {
         return times.subList(Math.max(0, times.size() - kept), times.size());
     }
 
-    /// Whether the restart policy allows a replacement for a task that has ended.
+    /// Returns true if the restart policy's condition and attempt limit allow replacing an ended task.
     boolean allowsRestart(Task lost) {
         RestartPolicy policy = policyOf(lost);
         boolean desired = switch (policy.condition().orElse(Condition.ANY)) {
@@ -288,8 +304,8 @@ final class Restarts {
         return attempts < Math.min(most, turn.limits().restartsRemembered());
     }
 
-    /// Changes the desired state of replacements from `ready` to `running` after their delay, when their
-    /// predecessors have ended.
+    /// Changes the desired state of a slot's replacement tasks from `ready` to `running`, once the restart delay
+    /// has elapsed and the predecessors have ended or timed out.
     void promote(Service service, Slot slot, Plan.Builder plan) {
         for (Task task : slot.tasks()) {
             if (task.desiredState() != TaskState.READY) {
@@ -310,7 +326,8 @@ final class Restarts {
         }
     }
 
-    /// Returns whether a volume has changed its node since the task was created, which ends the task's backoff.
+    /// Returns true if a volume of the task has moved to another node since the task's creation, which ends the
+    /// restart backoff.
     private boolean hasVolumeMovedSince(Task task) {
         return !task.meta().equals(Meta.UNSTAMPED)
                 && VolumeClaims.of(task, view).stream()
@@ -319,8 +336,8 @@ final class Restarts {
                                 last.isGood() && last.at().isAfter(task.meta().createdAt()));
     }
 
-    /// How long to wait for other tasks in the slot to end; empty if there are none. Two running tasks could write
-    /// to the same volume.
+    /// Returns how long to wait for the slot's stopping tasks to end; empty if no task is stopping. Two running
+    /// tasks could write to the same volume.
     private Optional<Duration> predecessorStopGrace(Slot slot, Task successor) {
         return slot.tasks().stream()
                 .filter(task -> !task.id().equals(successor.id())

@@ -10,20 +10,25 @@ import io.panal.core.store.View;
 import io.panal.core.text.ImageNames;
 import java.util.Optional;
 
-/// Finds the revision for a spec. Uses an existing one if it matches.
+/// Finds or creates the [Revision] for a service spec: the stored task template that the service's tasks refer to.
 public final class Revisions {
-    /// @param fresh the revision to store if none exists yet
+    /// The revision selected for a service spec.
+    ///
+    /// @param fresh the revision that the caller must store; empty if an identical revision exists
     public record Choice(Id<Revision> id, Optional<Revision> fresh) {}
 
     private Revisions() {}
 
-    /// What a request says about getting a spec's image. An empty text keeps what the service has.
+    /// The registry credentials and image digest that come with a request. An empty string keeps the service's
+    /// current value.
     ///
     /// @param managerDigest the image's digest, as in [Revision]
     public record ImageAccess(String registryAuth, String managerDigest) {
         static final ImageAccess UNCHANGED = new ImageAccess("", "");
     }
 
+    /// Returns the service's revision that matches the spec, or a new revision. Stored registry credentials are
+    /// inherited only for the same registry.
     public static Choice forSpec(Id<Service> service, ServiceSpec spec, ImageAccess access, Turn turn) {
         View view = turn.view();
         Optional<Revision> matching = view.revisionsOf(service).stream()

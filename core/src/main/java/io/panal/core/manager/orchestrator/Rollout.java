@@ -9,27 +9,29 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// What the [Updater] has seen of the slots of one update, so that a step need not read them all again.
+/// Caches the state of each slot during one rolling update, so that a step of the [Updater] need not read all
+/// slots again.
 ///
-/// It only saves time: a step decides the same with it as with all slots. Each slot is either here or in the step's
-/// hands, which takes it out and files it again.
+/// The cache never changes a decision. Each slot is either in the cache, or taken out by the current step, which
+/// adds the slot again afterwards.
 final class Rollout {
-    /// Outdated slots that wait for their turn.
+    /// The outdated slots that the update has not started yet.
     private final NavigableSet<Slot.Key> pending = new TreeSet<>();
 
-    /// Slots that may matter in each step, even without a change of their tasks.
+    /// The slots that every step must examine, even if no task has changed.
     private final NavigableSet<Slot.Key> watched = new TreeSet<>();
 
-    /// Slots whose new tasks have started, and whose delay is over, with the time of that start.
+    /// The start time of the new task, for each slot whose new task has started and whose update delay has
+    /// elapsed.
     private final NavigableMap<Slot.Key, Instant> updated = new TreeMap<>();
 
-    /// The settled slots that had no running task before the update.
+    /// The updated slots that had no running task before the update.
     private final NavigableSet<Slot.Key> previouslyDown = new TreeSet<>();
 
-    /// How many of the settled slots have each time.
+    /// The number of updated slots for each start time.
     private final NavigableMap<Instant, Integer> slotCountByStart = new TreeMap<>();
 
-    /// Takes a slot out, because its tasks or its node have changed.
+    /// Removes a slot from the cache, because the slot's tasks or node have changed.
     void remove(Slot.Key slot) {
         pending.remove(slot);
         watched.remove(slot);
@@ -38,7 +40,7 @@ final class Rollout {
         previouslyDown.remove(slot);
     }
 
-    /// Takes out the watched slots, and the first of those that wait.
+    /// Removes and returns all watched slots, and up to `pendingMax` slots that the update has not started yet.
     List<Slot.Key> takeNext(long pendingMax) {
         List<Slot.Key> next = new ArrayList<>(watched);
         watched.clear();
@@ -56,7 +58,10 @@ final class Rollout {
         watched.add(slot);
     }
 
-    /// @param since when its new task began to run
+    /// Records a slot whose update is finished.
+    ///
+    /// @param wasServed whether the slot had a running task before the update
+    /// @param since the time at which the new task began to run
     void addUpdated(Slot.Key slot, boolean wasServed, Instant since) {
         updated.put(slot, since);
         if (!wasServed) {
@@ -65,15 +70,17 @@ final class Rollout {
         slotCountByStart.merge(since, 1, Integer::sum);
     }
 
-    /// How many slots here have been or will be tried.
+    /// Returns the number of cached slots that are pending or updated, excluding watched slots.
     int size() {
         return pending.size() + updated.size();
     }
 
+    /// Returns how many updated slots had no running task before the update.
     int countPreviouslyDown() {
         return previouslyDown.size();
     }
 
+    /// Returns the latest start of a new task among the updated slots; the epoch if there is none.
     Instant lastUpdatedAt() {
         return slotCountByStart.isEmpty() ? Instant.EPOCH : slotCountByStart.lastKey();
     }

@@ -6,16 +6,17 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// The leader's [Rollout] of each service with an update in progress.
+/// Holds the leader's [Rollout] cache for each service with a rolling update in progress.
 public final class Rollouts {
     private final NavigableMap<Id<Service>, Rollout> byService = new TreeMap<>();
 
-    /// The next examination of each service reads all of its slots.
+    /// Drops all caches, so that the next reconciliation of each service reads all slots.
     public void clear() {
         byService.clear();
     }
 
-    /// Whoever takes one brings it up to date and keeps it again, or drops it.
+    /// Removes and returns a service's cache. The caller must either update the cache and call [#put], or discard
+    /// the cache.
     Optional<Rollout> take(Id<Service> service) {
         return Optional.ofNullable(byService.remove(service));
     }

@@ -12,19 +12,19 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/// Starts iterations of jobs at their scheduled times, according to the leader's clock.
+/// Starts the iterations of scheduled jobs at the cron times, by the leader's clock.
 ///
-/// The state contains the time up to which scheduled runs were handled, so that a new leader neither skips nor
-/// repeats a run.
+/// The cluster state records the time up to which scheduled runs were handled, so that a new leader neither skips
+/// nor repeats a run.
 final class Schedules {
-    /// As in cron(8): if the clock is set back by less than this, no run is repeated. If it is set back by more,
-    /// the clock was wrong, and the new time counts.
+    /// The threshold for treating a backward clock jump as a correction, as in cron(8). After a smaller jump, no
+    /// run is repeated. After a larger jump, the clock was wrong, and the new time counts.
     private static final Duration CLOCK_CORRECTION = Duration.ofHours(3);
 
-    /// A run that starts later than this after its scheduled time counts as missed.
+    /// The maximum delay after the scheduled time before a job's run counts as missed.
     private static final Duration START_TOLERANCE = Duration.ofMinutes(1);
 
-    /// Without this limit, a job whose runs never end would fill the cluster.
+    /// Limits the overlapping runs of a scheduled job, because a job whose runs never end would fill the cluster.
     private static final long CONCURRENT_RUNS_MAX = 10;
 
     private Schedules() {}
@@ -56,6 +56,7 @@ final class Schedules {
         return plan.build();
     }
 
+    /// Returns true if a due run must be skipped, under the schedule's policies for missed and overlapping runs.
     private static boolean isSkipped(Schedule schedule, boolean isLate, Service service, Turn turn) {
         if (isLate && schedule.missedRunPolicy() == Missed.SKIP) {
             return true;

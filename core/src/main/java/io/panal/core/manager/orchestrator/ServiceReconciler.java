@@ -19,11 +19,10 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Runs all steps of a turn for one service, in their order.
+/// Runs all orchestration steps for one service in a turn: restarts, scaling, updates and cleanup.
 ///
-/// Only the changed slots are examined, and during an update those that its [Rollout] names. A rebalance and
-/// a job with a schedule need all of them. Tasks are grouped into slots again only after a step that changed
-/// the state.
+/// Only the changed slots are examined, plus the slots that the [Rollout] selects during an update. A rebalance
+/// and a scheduled job need all slots. Tasks are regrouped into slots only after a step has changed the state.
 public final class ServiceReconciler {
     private final Id<Service> id;
     private final Turn turn;
@@ -31,10 +30,12 @@ public final class ServiceReconciler {
     private final Rollouts rollouts;
     private final boolean isRebalancing;
 
-    /// Present if an update is in progress, and not all slots are examined.
+    /// The cached slots of the running update; present only if this turn examines a subset of the slots.
     private Optional<Rollout> rollout;
 
+    /// The slots and nodes of the service that this turn examines.
     private Agenda.Scope scope;
+    /// The view from which `tasks` and `slots` were computed.
     private View groupedView;
     private List<Task> tasks;
     private NavigableMap<Slot.Key, Slot> slots;
@@ -60,6 +61,8 @@ public final class ServiceReconciler {
         this.slots = Slot.of(tasks);
     }
 
+    /// Reconciles the selected slots of a service in the turn's draft. For a deleted service, removes the
+    /// remaining tasks and revisions.
     public static void reconcile(Agenda.Scope scope, Turn turn, Agenda agenda, Rollouts rollouts) {
         Id<Service> id = scope.service();
         if (turn.view().services().find(id).isEmpty()) {
@@ -79,7 +82,9 @@ public final class ServiceReconciler {
         new ServiceReconciler(scope, turn, agenda, rollouts).runSteps();
     }
 
+    /// One orchestration step for a service, such as scaling or updating.
     private interface Step {
+        /// Returns the step's planned changes for the service and the examined slots.
         Plan reconcile(Service service, NavigableMap<Slot.Key, Slot> slots);
     }
 
@@ -104,7 +109,7 @@ public final class ServiceReconciler {
         runStep((service, _) -> Reaper.deleteUnusedRevisions(service.id(), turn));
     }
 
-    /// The tasks of a deleted node for which the turn of its deletion had no room.
+    /// Plans orphaning the tasks of deleted nodes that did not fit in the turn that deleted the node.
     private static Plan orphanTasksOfDeletedNodes(List<Task> tasks, Turn turn) {
         Plan.Builder plan = turn.newPlan();
         Table<Node> nodes = turn.view().nodes();
@@ -131,7 +136,8 @@ public final class ServiceReconciler {
         plan.askAgain().ifPresent(at -> agenda.recheckAt(id, at));
     }
 
-    /// Later steps of an update see what earlier ones have changed, and all slots if the update has ended.
+    /// Adds a changed task's slot to the examined slots, so that later steps of an update see the change. A change
+    /// of the service, such as the update's end, adds all slots.
     private void extendScope(Change change) {
         if (change instanceof Change.Put(Task task)) {
             scope.add(task);
@@ -164,7 +170,7 @@ public final class ServiceReconciler {
                 scope.slots().stream().map(Slot.Key::of));
     }
 
-    /// The nodes for which a global service is examined, in the order of their ids.
+    /// Returns the nodes on which a global service is examined, sorted by ID.
     private Collection<Node> nodesInScope() {
         Table<Node> all = turn.view().nodes();
         return scope.whole()
@@ -172,7 +178,7 @@ public final class ServiceReconciler {
                 : scope.nodes().stream().flatMap(node -> all.find(node).stream()).toList();
     }
 
-    /// If one slot is outdated, an update starts, which needs all slots.
+    /// Extends the examination to all slots if any slot is outdated, because starting an update needs all slots.
     private void widenScopeIfUpdateDue() {
         Service service = turn.view().services().require(id);
         if (!scope.whole() && !Jobs.isJob(service) && Updater.isDue(service, updatableSlots(service, slots), turn)) {
@@ -181,11 +187,14 @@ public final class ServiceReconciler {
         }
     }
 
+    /// A restart-related action that runs for each examined slot.
     private interface SlotAction {
+        /// Adds the action's changes for one slot to `plan`.
         void apply(Restarts restarts, Slot slot, Plan.Builder plan);
     }
 
-    /// If one slot must be examined again later, the others need not be.
+    /// Runs an action for each slot, and returns the combined plan. Only the slots that request a recheck are
+    /// examined again later.
     private Plan planEachSlot(NavigableMap<Slot.Key, Slot> examinedSlots, SlotAction action) {
         Plan.Builder plan = turn.newPlan();
         Restarts restarts = new Restarts(turn.view(), turn);
@@ -199,7 +208,7 @@ public final class ServiceReconciler {
         return plan.build();
     }
 
-    /// If a plan must be computed again later, all slots that it used must be examined again.
+    /// Keeps all examined slots on the agenda if the plan must be computed again later. Returns `plan`.
     private Plan retainScopeForRecheck(Plan plan) {
         if (plan.askAgain().isPresent()) {
             agenda.markDirty(scope);

@@ -12,19 +12,21 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// A position of a service for one task, with its present and earlier tasks. Replicated services have numbered
-/// slots, global services have a slot for each node, and jobs have new slots in each iteration.
+/// The position of one replica in a service, with the current and earlier tasks in that position. Replicated
+/// services have numbered slots, global services have a slot per node, and jobs have new slots in each iteration.
 ///
-/// @param tasks oldest first; never empty; without tasks that will be removed
-/// @param desired the tasks that should run: usually one, two during a start-first update, none if the slot is
+/// @param tasks the tasks, oldest first, without tasks marked for removal; never empty
+/// @param desired the tasks that should run: normally 1, 2 during a start-first update, and none if the slot is
 ///     finished
 record Slot(Key key, List<Task> tasks, List<Task> desired) {
     private static final Comparator<Task> BY_AGE = Comparator.<Task, java.time.Instant>comparing(
                     task -> task.meta().createdAt())
             .thenComparing(Task::id);
 
-    /// @param number [Task.Origin#GLOBAL] for a global service
-    /// @param node empty for a replicated service
+    /// Identifies a slot within a service.
+    ///
+    /// @param number the slot number; [Task.Origin#GLOBAL] for a global service
+    /// @param node the node ID; empty for a replicated service
     /// @param iteration the iteration of a job; 0 for other services
     record Key(int number, String node, long iteration) implements Comparable<Key> {
         static Key of(Task task) {
@@ -36,12 +38,12 @@ record Slot(Key key, List<Task> tasks, List<Task> desired) {
                     : new Key(task.origin().slot(), "", task.origin().jobIteration());
         }
 
-        /// Whether the slot belongs to a global service.
+        /// Returns true if the slot belongs to a global service, and so is identified by a node.
         boolean isGlobal() {
             return number == Task.Origin.GLOBAL;
         }
 
-        /// The key of a slot of a replicated service that is not a job.
+        /// Returns the key of a numbered slot of a replicated service that is not a job.
         static Key of(int number) {
             return new Key(number, "", 0);
         }
@@ -70,7 +72,7 @@ record Slot(Key key, List<Task> tasks, List<Task> desired) {
         return new Slot(key, tasks, tasks.stream().filter(Task::isDesired).toList());
     }
 
-    /// Groups tasks into slots. Leaves out tasks that will be removed.
+    /// Groups tasks into slots, leaving out the tasks that are marked for removal.
     static NavigableMap<Key, Slot> of(Collection<Task> tasks) {
         NavigableMap<Key, List<Task>> grouped = new TreeMap<>();
         for (Task task : tasks) {
@@ -93,7 +95,7 @@ record Slot(Key key, List<Task> tasks, List<Task> desired) {
         return tasks.stream().anyMatch(task -> task.isDesired() && task.status().state() == TaskState.RUNNING);
     }
 
-    /// The node of the slot's wanted task.
+    /// Returns the node of the slot's oldest desired task; empty if there is no such task or no assigned node.
     Optional<Id<Node>> nodeId() {
         return desired.stream().findFirst().flatMap(Task::nodeId);
     }

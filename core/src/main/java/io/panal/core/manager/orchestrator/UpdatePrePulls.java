@@ -18,17 +18,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Which old tasks of an update keep running until their nodes have pulled the new images.
+/// Decides which old tasks of a rolling update keep running until their nodes have pulled the new images.
 ///
-/// The request is part of the old task's order, and the result part of its status. So a pull needs no port, volume
-/// or reservation, and a new leader knows how far it is.
+/// The pull request is part of the old task's order, and the result is part of the old task's status. A pull
+/// therefore needs no port, volume or reservation, and the progress survives a leader change.
 public final class UpdatePrePulls {
-    /// The first slots of a large service prove the image, and the others serve while one pulls.
+    /// Limits pre-pulling to the first slots of a large service. These slots prove that the image is available,
+    /// and during later pulls the other replicas serve.
     private static final int SLOTS_MAX = 32;
 
     private UpdatePrePulls() {}
 
-    /// What the task's node must pull before the task stops; empty if the update does not wait for that.
+    /// Returns the images that the task's node must pull before the task stops; empty if the update does not wait
+    /// for a pull.
     public static Optional<Assignment.Pull> findRequiredPull(Task task, Service service, View view) {
         boolean needsPull = Updater.isUnderWay(service)
                 && task.isLive()
@@ -53,12 +55,12 @@ public final class UpdatePrePulls {
                 : Optional.of(new Assignment.Pull(service.updateId(), missing));
     }
 
-    /// Whether the update waits for the node of a running task, which has reported no result yet.
+    /// Returns true if the update is waiting for the node of a running task to report the result of an image pull.
     public static boolean isPending(Task task, Service service, View view) {
         return requiresPull(task, service, view) && findReportedResult(task, service).isEmpty();
     }
 
-    /// The failure that keeps a running task from being replaced.
+    /// Returns the failed pull of the new image that prevents replacing a running task.
     static Optional<TaskStatus.Pull> findFailure(Task task, Service service, View view) {
         return requiresPull(task, service, view)
                 ? findReportedResult(task, service).filter(pull -> pull.failure().isPresent())
@@ -74,7 +76,8 @@ public final class UpdatePrePulls {
         return task.status().pull().filter(pull -> pull.id().equals(service.updateId()));
     }
 
-    /// Whether a lost task's successor gets its revision, because the update has paused for lack of the new image.
+    /// Returns true if the replacement of a lost task must use the old revision, because the update has paused
+    /// after a failed pull of the new image.
     static boolean keepsRevision(Task lost, Service service, View view) {
         return service.isPaused()
                 && !lost.origin().revision().equals(service.revision())
@@ -82,7 +85,7 @@ public final class UpdatePrePulls {
                         .anyMatch(task -> task.status().isFailedPull());
     }
 
-    /// The task that Docker would show after this failure.
+    /// Creates the `REJECTED` task that Docker would show after this pull failure.
     static Task createRejectedTask(Task old, TaskStatus.Pull failure, Service service, Turn turn) {
         return Tasks.inSlot(turn, service, Slot.Key.of(old), TaskState.SHUTDOWN)
                 .assignedTo(old.nodeId().orElseThrow(), turn.now())
@@ -91,7 +94,8 @@ public final class UpdatePrePulls {
                         .withPull(Optional.of(failure)));
     }
 
-    /// A node that may not run the new tasks gets neither their images nor their login.
+    /// Returns true if the node supports pre-pulling and is eligible for the new tasks. An ineligible node gets
+    /// neither the images nor the registry credentials.
     private static boolean mayPull(Node node, Service service) {
         TaskSpec spec = service.spec().taskTemplate();
         return node.membership().report().filter(Membership.Report::pullsEarly).isPresent()

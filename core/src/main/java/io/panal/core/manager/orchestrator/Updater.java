@@ -31,11 +31,12 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/// Replaces the tasks of a service after a change of its spec, some slots at a time.
+/// Performs rolling updates and rollbacks: replaces a service's outdated tasks, a few slots at a time.
 ///
-/// The tasks created since the update's start show which slots it has tried, so a new leader continues it.
+/// The tasks created since the start of the update show which slots were attempted, so a new leader can continue
+/// the update.
 final class Updater {
-    /// How often an update that waits for other services checks them.
+    /// The interval at which a blocked update rechecks the service's dependencies.
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     private final Service service;
@@ -45,16 +46,17 @@ final class Updater {
     private final Plan.Builder plan;
     private final DisruptionBudget budget;
 
-    /// The slots that this step does not read.
+    /// The cached state of the slots that this step does not read.
     private Rollout cachedSlots = new Rollout();
 
-    /// The progress of an update in one slot.
+    /// The progress of a rolling update in one slot.
     ///
+    /// @param dirty whether the slot still needs the update
     /// @param served whether a task of the old spec was running in the slot; if so, a new task that waits for a
     ///     node counts against the parallelism
     /// @param attempt the first task that the update created in the slot; empty before that
     record SlotProgress(Slot slot, boolean dirty, boolean served, Optional<Task> attempt) {
-        /// Whether the slot's task waits for a node.
+        /// Returns true if the slot has desired tasks, and none is assigned to a node yet.
         boolean isUnscheduled() {
             return !slot.desired().isEmpty() && slot.desired().stream().noneMatch(Task::isAssigned);
         }
@@ -64,7 +66,8 @@ final class Updater {
         this(service, turn, new OutdatedTasks(turn.view(), service), turn.newPlan());
     }
 
-    /// The [Rebalancer] uses the same rules for the tasks that it moves.
+    /// Creates an updater that uses the caller's plan and definition of outdated tasks, so that the [Rebalancer]
+    /// can move tasks by the same rules.
     Updater(Service service, Turn turn, OutdatedTasks outdated, Plan.Builder plan) {
         this.service = service;
         this.view = turn.view();
@@ -74,21 +77,24 @@ final class Updater {
         this.budget = DisruptionBudget.of(service, turn);
     }
 
-    /// @param cachedSlots the slots that are not in `slots`; an update in progress files these in it too
+    /// Plans the next step of a service's rolling update, and starts an update if a slot is outdated.
+    ///
+    /// @param cachedSlots the state of the slots that are not in `slots`; a running update adds the examined slots
+    ///     to this cache
     static Plan reconcile(Service service, Collection<Slot> slots, Rollout cachedSlots, Turn turn) {
         Updater updater = new Updater(service, turn);
         updater.cachedSlots = cachedSlots;
         return updater.planStep(slots);
     }
 
-    /// How many of the slots that wait for their turn a step must read: one more than it can replace.
+    /// Returns how many pending slots a step must read: one more than the step can replace.
     static long pendingSlotsToRead(Service service, Turn turn) {
         long atOnce = effectiveConfig(service, updateState(service), turn.view()).parallelism();
         int most = turn.limits().batchChanges();
         return 1 + (atOnce <= 0 ? most : Math.min(atOnce, most));
     }
 
-    /// Whether an update is in progress, and not paused.
+    /// Returns true if an update or rollback is in progress, and not paused.
     static boolean isUnderWay(Service service) {
         return switch (updateState(service)) {
             case UPDATING, ROLLBACK_STARTED -> true;
@@ -96,7 +102,8 @@ final class Updater {
         };
     }
 
-    /// A fence, a volume or a port of the host may overrule the order start-first.
+    /// Returns true if the old task may have to stop before the new task starts. A fence, an exclusive volume or a
+    /// host port can override the order `start-first`.
     static boolean mayStopFirst(Task old, Service service, View view) {
         return effectiveConfig(service, updateState(service), view).order() != Order.START_FIRST
                 || service.spec().isFenced()
@@ -104,7 +111,8 @@ final class Updater {
                 || VolumeClaims.pinningUses(old, view).stream().anyMatch(VolumeUse::isExclusive);
     }
 
-    /// Whether some of the service's slots need an update.
+    /// Returns true if a new update must start: no update is running or paused, and at least one of the slots is
+    /// outdated.
     static boolean isDue(Service service, Collection<Slot> slots, Turn turn) {
         return switch (updateState(service)) {
             case UPDATING, ROLLBACK_STARTED, PAUSED, ROLLBACK_PAUSED -> false;
@@ -149,6 +157,8 @@ final class Updater {
         return service.updateStatus().orElseThrow(() -> new IllegalStateException("no update of " + service.id()));
     }
 
+    /// Returns the rollback config during a rollback, and otherwise the update config with the error gate's
+    /// minimum monitor time.
     private static UpdateConfig effectiveConfig(Service service, UpdateState state, View view) {
         ServiceSpec spec = service.spec();
         boolean isRollback = state == UpdateState.ROLLBACK_STARTED;
@@ -156,7 +166,7 @@ final class Updater {
         return isRollback ? configured : ErrorGate.withMinimumMonitorTime(configured, service, view);
     }
 
-    /// In start-first order, stops the old task when the new one is running.
+    /// Stops a slot's old task once the new task is ready, in a start-first update.
     private void stopOldTaskIfReplaced(Slot slot) {
         List<Task> desired = slot.desired();
         boolean isServed = desired.stream().anyMatch(task -> task.status().isReady() && !outdated.isOutdated(task));
@@ -166,8 +176,8 @@ final class Updater {
         desired.stream().filter(outdated::isOutdated).forEach(task -> plan.put(task.withDesiredState(TaskState.SHUTDOWN)));
     }
 
-    /// Stops the old task even in start-first order if the new one fits only on the same node and both need the
-    /// same port there.
+    /// Stops a slot's old task despite the order start-first, if both tasks cannot coexist. An example is a new
+    /// task that fits only on the same node, and needs the same host port.
     private void stopOldTaskIfBlocking(Slot slot) {
         // The service was scaled down during a start-first update.
         if (slot.desired().stream().allMatch(this::requiresStopFirst) && plan.hasRoom()) {
@@ -195,14 +205,15 @@ final class Updater {
         }
     }
 
-    /// A member that is not ready waits for nobody: the others may need it to become ready themselves.
+    /// Returns true if the service has a disruption budget and the slot has no ready task. Such a slot ignores the
+    /// parallelism, because the other members may need this member to become ready.
     private boolean isMissingMember(SlotProgress progress) {
         return service.spec().maxUnavailable().isPresent()
                 && progress.slot().desired().stream().noneMatch(budget::protects);
     }
 
-    /// A pinned volume has one writer unless its label says otherwise, so such a slot is updated stop-first,
-    /// like a fenced one.
+    /// Returns true if the task is fenced or has an exclusive pinned volume, so that the slot must be updated
+    /// stop-first. A pinned volume has one writer unless a label allows more.
     private boolean requiresStopFirst(Task task) {
         return service.spec().isFenced()
                 || VolumeClaims.pinningUses(task, view).stream()
@@ -210,7 +221,8 @@ final class Updater {
                                 && view.volumeNamed(use.name()).isPresent());
     }
 
-    /// Whether the slot's task is outdated, or was when the slot finished.
+    /// Returns true if the slot's desired task, or a finished slot's last task, is outdated and has no running
+    /// replacement.
     private boolean needsUpdate(Slot slot) {
         List<Task> desired = slot.desired();
         if (desired.size() < 2) {
@@ -221,6 +233,7 @@ final class Updater {
                         .noneMatch(task -> !outdated.isOutdated(task) && task.status().state() == TaskState.RUNNING);
     }
 
+    /// Derives from a slot's tasks how far the update that started at `since` has progressed in the slot.
     SlotProgress progressOf(Slot slot, Instant since) {
         Optional<Task> attempt = Optional.empty();
         // A service that was woken for this update has no old tasks.
@@ -243,13 +256,15 @@ final class Updater {
         return new SlotProgress(slot, needsUpdate(slot), isServed, attempt);
     }
 
-    /// A node repeats a failed pull while the update goes on. If that succeeds, the slot gets another turn.
+    /// Returns true if the image pull behind a rejected task is still failing. A node retries the pull during the
+    /// update, and after a success the slot gets another attempt.
     private boolean isPullStillFailing(Slot slot, Task rejection) {
         return rejection.origin().revision().equals(service.revision())
                 && slot.desired().stream()
                         .anyMatch(old -> UpdatePrePulls.findFailure(old, service, view).isPresent());
     }
 
+    /// Advances a running update: applies the failure action, replaces the next slots, or completes the update.
     private void advance(Collection<Slot> slots, UpdateStatus status) {
         Instant since = status.startedAt().orElse(Instant.EPOCH);
         UpdateConfig configuration = effectiveConfig(service, status.state(), view);
@@ -285,7 +300,8 @@ final class Updater {
         all.forEach(progress -> cacheSlot(progress, configuration));
     }
 
-    /// After a failed pull a rollback has nothing to do, so clients that poll would never see the task's error.
+    /// Returns true for a short time after a failed pull, and schedules a recheck. A rollback after a failed pull
+    /// completes at once, so polling clients would otherwise never see the task's error.
     private boolean shouldDelayFailureAction(Task failed) {
         Instant seen = startOrStatusTime(failed).plus(POLL_INTERVAL);
         boolean isUnseen = failed.status().isFailedPull() && seen.isAfter(turn.now());
@@ -295,6 +311,7 @@ final class Updater {
         return isUnseen;
     }
 
+    /// Adds an examined slot to the [Rollout] cache as pending, watched or updated.
     private void cacheSlot(SlotProgress progress, UpdateConfig configuration) {
         Slot.Key key = progress.slot().key();
         if (progress.slot().desired().size() > 1) {
@@ -322,9 +339,10 @@ final class Updater {
         return configuration.monitor().orElse(Duration.ofSeconds(5));
     }
 
-    /// The last task that has failed, if so many have that the failure action applies.
+    /// Returns the last failed task if the failure ratio exceeds the maximum, and the failure action is not
+    /// `continue`.
     ///
-    /// @param total the slots that have been or will be tried
+    /// @param total the number of slots that have been or will be attempted
     Optional<Task> decisiveFailure(UpdateConfig configuration, List<SlotProgress> tried, int total) {
         Duration monitor = monitorPeriod(configuration);
         List<Task> failed = tried.stream()
@@ -337,7 +355,7 @@ final class Updater {
                 : Optional.empty();
     }
 
-    /// Whether a task ended by itself before it was running, or soon afterwards.
+    /// Returns true if a task has exited or was rejected before running, or has exited within the monitor period.
     private boolean hasFailed(Task task, Duration monitor) {
         boolean endedByItself = switch (task.status().state()) {
             case COMPLETE, FAILED, REJECTED -> true;
@@ -377,7 +395,8 @@ final class Updater {
         }
     }
 
-    /// Whether the slot's old task must go on for now. A failed pull becomes the slot's attempt.
+    /// Returns true if the slot's old task must keep running, because the pull of the new image is pending or has
+    /// failed. Records a failed pull as the slot's attempt.
     private boolean lacksImages(Slot slot, Service updating) {
         for (Task old : slot.desired()) {
             Optional<TaskStatus.Pull> failure = UpdatePrePulls.findFailure(old, updating, view);
@@ -390,8 +409,8 @@ final class Updater {
         return slot.desired().stream().anyMatch(old -> UpdatePrePulls.isPending(old, updating, view));
     }
 
-    /// Whether new tasks would have to wait for other services. The old tasks then continue, and the update's
-    /// message says why.
+    /// Returns true if new tasks would have to wait for other services. The old tasks then keep running, and the
+    /// update's status message gets the reason.
     private boolean holdForDependencies(UpdateStatus status) {
         Optional<String> awaited = Dependencies.findUnmet(service, view).map(Dependencies.UnmetDependency::sentence);
         String message = awaited.orElse(status.isHeld() ? "update in progress" : status.message());
@@ -403,8 +422,8 @@ final class Updater {
         return awaited.isPresent();
     }
 
-    /// How many slots count against the parallelism. If the cluster has no room for all replicas, as many tasks
-    /// may wait for a node as before the update.
+    /// Returns how many slots count against the update parallelism. If the cluster has no room for all replicas,
+    /// as many tasks may wait for a node as before the update without counting.
     long countBusySlots(List<SlotProgress> tried, Duration delay) {
         long waiting = 0;
         long waitedBefore = cachedSlots.countPreviouslyDown();
@@ -425,8 +444,8 @@ final class Updater {
         return attempt.isDesired() && !attempt.isAssigned();
     }
 
-    /// Whether a slot counts against the parallelism: its new task is not running yet, or the delay after its
-    /// start is not over.
+    /// Returns true if a slot counts against the parallelism: the new task is not running yet, or the delay after
+    /// the start has not elapsed.
     private boolean isBusy(Task attempt, Duration delay) {
         if (!attempt.isEnded() && attempt.status().state() != TaskState.RUNNING) {
             return attempt.isDesired();
@@ -439,11 +458,14 @@ final class Updater {
         return false;
     }
 
+    /// Returns when the task began to run, or the time of the last status if the task never ran.
     private Instant startOrStatusTime(Task attempt) {
         return turn.adjustForClockJumps(attempt.pace().runningSince().orElse(attempt.status().timestamp()));
     }
 
-    /// @return false if the slot must wait for other members
+    /// Plans a new task for the slot, and the stop of outdated tasks as the update order requires.
+    ///
+    /// @return false if the disruption budget makes the slot wait for other replicas
     boolean replace(Slot slot, Order order) {
         List<Task> desiredTasks = slot.desired();
         if (!desiredTasks.stream().allMatch(budget::tryDisrupt)) {
@@ -474,6 +496,7 @@ final class Updater {
         return true;
     }
 
+    /// Marks the update or rollback as completed once all new tasks have passed the monitor period.
     private void completeIfStable(UpdateStatus status, List<SlotProgress> tried, Duration monitor) {
         Instant monitored = cachedSlots.lastUpdatedAt().plus(monitor);
         if (monitored.isAfter(turn.now())) {
@@ -492,20 +515,22 @@ final class Updater {
                 isRollback ? "rollback completed" : "update completed")));
     }
 
-    /// Other tasks may release resources that a waiting task needs. A port that another replica uses on every
-    /// suitable node does not become free.
+    /// Returns true if a new task is waiting for resources that other tasks may still release. Always false with
+    /// host ports, because a port that replicas use on every suitable node never becomes free.
     private boolean isRoomAwaited(List<SlotProgress> tried) {
         return service.spec().hostPorts().isEmpty()
                 && tried.stream()
                         .anyMatch(progress -> isWaitingForNode(progress.attempt().orElseThrow()));
     }
 
+    /// Returns true if an attempted slot has a pull that the node retries, or a desired task of the new spec.
     private boolean mayStillBeUpdated(SlotProgress progress) {
         return progress.attempt().orElseThrow().status().isFailedPull()
                 || progress.slot().desired().stream().anyMatch(task -> !outdated.isOutdated(task));
     }
 
-    /// An administrator may have withdrawn what the former tasks had of their hosts.
+    /// Returns true if the swarm still permits the host access of the previous spec. An administrator may have
+    /// revoked that permission since.
     private boolean areHostOptionsAllowed(ServiceSpec previous) {
         NavigableSet<String> allowed = view.cluster()
                 .map(Cluster::spec)
@@ -517,6 +542,8 @@ final class Updater {
                 .isEmpty();
     }
 
+    /// Rolls a failed update back if the failure action requests a rollback and the rollback is safe. Otherwise
+    /// pauses the update.
     private void applyFailureAction(ServiceSpec.FailureAction action, UpdateStatus status, String reason, String error) {
         boolean isRollback = status.state() == UpdateState.ROLLBACK_STARTED;
         Optional<Service> target = action == ServiceSpec.FailureAction.ROLLBACK && !isRollback

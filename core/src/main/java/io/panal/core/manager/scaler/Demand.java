@@ -7,18 +7,21 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/// What the leader knows of one service's load, and the count that follows from it.
+/// Summarizes the observed load of one autoscaled service, and derives the replica count.
 ///
-/// @param load the mean of the last seconds
-/// @param peak the highest mean within the cooldown; empty until this leader has watched for so long
-/// @param idleTime the time since the last request, or since this leader has watched
-/// @param mayShrink false while the load may be higher than it looks
+/// @param load the mean load of the last seconds
+/// @param peak the highest mean within the cooldown; empty until this leader has observed a whole cooldown
+/// @param idleTime the time since the last request, or since this leader began observing
+/// @param mayShrink whether scaling down is allowed; false while the real load may be higher than reported
 record Demand(double load, Optional<Double> peak, Duration idleTime, boolean mayShrink) {
-    /// One task fewer must have room to spare, or a load at the border would take it back at once.
+    /// The share of the target load that the remaining tasks may reach for a scale-down. Without this headroom, a
+    /// borderline load would scale up again at once.
     private static final double SCALE_DOWN_UTILIZATION_MAX = 0.9;
 
-    /// @param count the replica count of an awake service
-    /// @return empty if the count stays
+    /// Returns the new replica count that the load calls for, with the reason.
+    ///
+    /// @param count the current replica count of a service that is not scaled to zero
+    /// @return empty if the count stays the same
     Optional<Scaling.Step> nextStep(ScalePolicy policy, long count, Instant now) {
         long up = Math.min(policy.tasksForLoad(load), policy.max());
         if (up > count) {

@@ -6,22 +6,25 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/// Load and count of a service over the last hour, as far as this leader has seen them.
+/// The load and replica count of an autoscaled service over the last hour, as far as this leader has observed.
 ///
-/// @param step the number of the last point, in [#STEP]s since 1970
+/// @param step the time of the last point, in [#STEP]s since 1970
 /// @param points the highest values of each step, oldest first
-/// @param load the present load
-/// @param hold why the count cannot go down now; empty if it can
+/// @param load the current load
+/// @param hold the reason why the service cannot scale down now; empty if nothing prevents scaling down
 public record LoadHistory(long step, List<Point> points, double load, String hold) {
+    /// The time span that one point of the history covers.
     public static final Duration STEP = Duration.ofSeconds(15);
     public static final LoadHistory NONE = new LoadHistory(0, List.of(), 0, "");
     private static final int POINTS_MAX = 240;
 
+    /// The highest load and the highest replica count within one step of the history.
     public record Point(double load, long count) {
         static final Point ASLEEP = new Point(0, 0);
     }
 
-    /// The steps in between count as asleep, because nothing is measured then.
+    /// Returns the history with a new measurement. Skipped steps count as asleep (scaled to zero), because a
+    /// sleeping service is not measured.
     LoadHistory withSample(Point point, String reason, Instant now) {
         long next = Math.max(step, now.getEpochSecond() / STEP.toSeconds());
         List<Point> all = new ArrayList<>(points);
@@ -32,7 +35,8 @@ public record LoadHistory(long step, List<Point> points, double load, String hol
                 next, List.copyOf(all.subList(Math.max(0, all.size() - POINTS_MAX), all.size())), point.load(), reason);
     }
 
-    /// The history of a service that has slept since the last point.
+    /// Returns the history extended with zeros up to `now`, for a service that has been scaled to zero since the
+    /// last point.
     public LoadHistory asleepUntil(Instant now) {
         return withSample(Point.ASLEEP, "", now);
     }

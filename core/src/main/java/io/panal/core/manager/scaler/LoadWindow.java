@@ -8,20 +8,23 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
 
-/// The recent load of one awake service under one policy.
+/// Tracks the moving average and the recent peak of one running service's load, under one autoscaling policy.
 final class LoadWindow {
     private static final int SAMPLES_PER_MEAN = 5;
 
-    /// A load must be beyond the maximum, or within it, for so long before users are told.
+    /// The time for which the load must stay above, or below, the capacity of the maximum replica count before an
+    /// overload is reported or cleared.
     private static final Duration OVERLOAD_REPORT_DELAY = Duration.ofSeconds(20);
 
+    /// A mean load and the time of measurement: a candidate for the maximum within the cooldown.
     private record Peak(Instant at, double load) {}
 
     private final ScalePolicy policy;
     private Instant observedSince;
     private final Deque<Double> samples = new ArrayDeque<>();
 
-    /// Each is higher than all means after it.
+    /// The candidates for the maximum load within the cooldown, oldest first. Each entry is higher than all later
+    /// means.
     private final Deque<Peak> peaks = new ArrayDeque<>();
     private Instant lastActiveAt;
     private boolean isOverloaded;
@@ -38,16 +41,18 @@ final class LoadWindow {
         return policy;
     }
 
+    /// Restarts the idle timer after which the service scales to zero.
     void markActive(Instant now) {
         lastActiveAt = now;
     }
 
-    /// A part of the load is unknown now, so the cooldown begins again.
+    /// Restarts the cooldown and the idle timer, because part of the load is currently unknown.
     void restartObservation(Instant now) {
         observedSince = now;
         lastActiveAt = now;
     }
 
+    /// Adds a load sample, and returns the resulting demand.
     Demand add(double load, boolean mayShrink, Instant now) {
         samples.add(load);
         if (samples.size() > SAMPLES_PER_MEAN) {
@@ -70,7 +75,8 @@ final class LoadWindow {
                 mayShrink);
     }
 
-    /// The next value of [Scaling#overload].
+    /// Returns the next value of [Scaling#overload], which is present while the load persistently needs more
+    /// replicas than the policy allows.
     Optional<Scaling.Step> nextOverload(Optional<Scaling.Step> current, double load, Instant now) {
         if (current.isPresent() == isOverloaded || overloadChangedAt.plus(OVERLOAD_REPORT_DELAY).isAfter(now)) {
             return current;

@@ -21,14 +21,18 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// Adds up the nodes' reports once a second, and changes the counts that [Demand] says. It wakes a service at
-/// once. One that sleeps costs nothing.
+/// Autoscales services: sums the nodes' load reports once a second, and applies the replica counts that [Demand]
+/// derives.
+///
+/// A request wakes a sleeping (scaled to zero) service at once. A sleeping service causes no work.
 public final class Scaler {
     private static final Duration TICK = Duration.ofSeconds(1);
+    /// The number of reporting periods after which a node's last load report is stale.
     private static final int PERIODS_MISSED = 3;
     private static final String ANONYMOUS_VOLUME_MESSAGE =
             "sleep would delete the files of its anonymous volume; mount a named volume or a tmpfs there";
 
+    /// A node's load report, with the time of arrival.
     private record ReceivedReport(LoadReport report, Instant at) {
         boolean isFresh(View view, Instant now) {
             return at.plus(LoadReport.period(view.nodes().size()).multipliedBy(PERIODS_MISSED))
@@ -36,16 +40,18 @@ public final class Scaler {
         }
     }
 
-    /// The last report of a silent node counts until it is down.
+    /// The last load report of each node. The report of an unresponsive node counts until the node is marked as
+    /// down.
     private final Map<Id<Node>, ReceivedReport> lastReports = new LinkedHashMap<>();
     private final Map<Id<Service>, LoadWindow> windows = new LinkedHashMap<>();
     private final Map<Id<Service>, LoadHistory> histories = new LinkedHashMap<>();
 
-    /// Sleeping services for which requests wait. Nodes repeat that, so a lost turn loses nothing.
+    /// The sleeping services for which requests are waiting. Nodes repeat these reports, so a discarded turn loses
+    /// nothing.
     private final Set<Id<Service>> servicesToWake = new TreeSet<>();
     private Instant tickAt = Instant.EPOCH;
 
-    /// After a jump of the clock, it knows as little as a new leader.
+    /// Discards all measurements after a clock jump, and starts over like a new leader.
     public void reset() {
         lastReports.clear();
         windows.clear();
@@ -53,6 +59,7 @@ public final class Scaler {
         tickAt = Instant.EPOCH;
     }
 
+    /// Stores a node's load report, and marks each sleeping service with waiting requests for waking.
     public void onLoadReported(Id<Node> node, LoadReport report, View view, Instant now) {
         lastReports.put(node, new ReceivedReport(report, now));
         for (String name : report.requests().keySet()) {
@@ -64,7 +71,7 @@ public final class Scaler {
         }
     }
 
-    /// When the next turn is needed.
+    /// Returns when the autoscaler needs the next turn; empty if there is nothing to measure or wake.
     public Optional<Instant> wakeAt(View view) {
         if (!servicesToWake.isEmpty()) {
             return Optional.of(Instant.EPOCH);
@@ -72,7 +79,9 @@ public final class Scaler {
         return windows.isEmpty() && view.activeAutoscaledServices().isEmpty() ? Optional.empty() : Optional.of(tickAt);
     }
 
-    /// @return the histories of all services, if they have changed
+    /// Wakes the sleeping services that have requests, and adjusts all replica counts if the next tick is due.
+    ///
+    /// @return the load histories of all services; empty if no tick has run
     public Optional<Map<Id<Service>, LoadHistory>> reconcile(Turn turn) {
         if (wakeAt(turn.draft().base()).filter(at -> !at.isAfter(turn.now())).isEmpty()) {
             return Optional.empty();
@@ -95,6 +104,8 @@ public final class Scaler {
         return Optional.of(Collections.unmodifiableMap(new LinkedHashMap<>(histories)));
     }
 
+    /// Samples the load of each autoscaled service, applies the resulting replica count, and extends the load
+    /// history.
     private void tick(View view, Turn turn) {
         lastReports.keySet()
                 .removeIf(node -> view.nodes()
@@ -164,12 +175,16 @@ public final class Scaler {
         return loads;
     }
 
-    /// Only managers, and workers that run the service, are believed.
+    /// Returns the service's CPU load in cores. Trusts only the reports of managers, and of workers that run the
+    /// service.
     private static double cpuLoad(Map<Id<Node>, Integer> millicores, Service service, View view) {
         return sumTrustedLoads(millicores, service, view) / 1000;
     }
 
-    /// Any node's proxy may get all requests. Other workers count as far as the tasks have connections.
+    /// Returns the number of open requests to the service.
+    ///
+    /// Any node's proxy may receive all requests. Reports of untrusted workers, which do not run the service,
+    /// count only up to the number of connections that the tasks have.
     private double requestLoad(Map<Id<Node>, Integer> open, Service service, View view) {
         double all = open.values().stream().mapToDouble(Integer::doubleValue).sum();
         double trusted = sumTrustedLoads(open, service, view);
@@ -186,6 +201,7 @@ public final class Scaler {
         return Math.clamp(Math.max(1, connections), trusted, all);
     }
 
+    /// Sums the loads reported by managers, and by the nodes that run a task of the service.
     private static double sumTrustedLoads(Map<Id<Node>, Integer> loads, Service service, View view) {
         if (loads.isEmpty()) {
             return 0;
@@ -199,7 +215,8 @@ public final class Scaler {
                 .sum();
     }
 
-    /// A service that cannot start stays awake, because asleep it would look healthy.
+    /// Returns why the service must not scale down: an update is unfinished, or no task is running. A service that
+    /// cannot start stays awake, because a sleeping service would look healthy.
     private static Optional<String> findScaleDownBlocker(Service service, View view) {
         return switch (service.updateStatus().map(Service.UpdateStatus::state).orElse(Service.UpdateState.COMPLETED)) {
             case UPDATING, PAUSED, ROLLBACK_STARTED, ROLLBACK_PAUSED -> Optional.of("an update has not ended");
@@ -208,6 +225,7 @@ public final class Scaler {
         };
     }
 
+    /// Returns true if a task has files in an anonymous volume, which scaling to zero would delete.
     private boolean hasAnonymousFiles(Service service, View view) {
         return nodesRunning(service, view)
                 .flatMap(node -> Stream.ofNullable(lastReports.get(node.id())))
@@ -248,7 +266,8 @@ public final class Scaler {
         store(service, step.count(), service.scaling().orElse(Scaling.NONE).withStep(step), turn);
     }
 
-    /// A service that a user changes in this turn waits for the next tick: it has no final version yet.
+    /// Stores a service's changed replica count and scaling state. Skips a service that a user has changed in this
+    /// turn until the next tick, because the service has no final version yet.
     private static void store(Service service, long count, Scaling next, Turn turn) {
         if (!next.equals(service.scaling().orElse(Scaling.NONE))
                 && !turn.isFull()

@@ -1,7 +1,7 @@
-/// Makes the count of a service follow its load.
+/// Autoscales services: adjusts the replica count to the load.
 ///
-/// **Invariant:** a count stays within its limits, and goes down only on complete knowledge: this leader has
-/// watched the service for long enough, every node reports, and no update is unfinished.
+/// **Invariant:** the count stays within the policy's limits, and decreases only with complete information: this
+/// leader has observed the service long enough, every node is reporting, and no update is unfinished.
 @NullMarked
 package io.panal.core.manager.scaler;
 

@@ -10,10 +10,11 @@ import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
 
-/// A node that may receive tasks of a revision, with the tasks that it has received in this turn.
+/// A node that the scheduler considers for the tasks of a revision, with a load that includes the tasks placed in
+/// this turn.
 final class Candidate {
-    /// Sorts nodes by the service's recent failures, by its tasks, by all tasks, and by id. The best node comes
-    /// first.
+    /// Sorts the best node first: by the service's recent failures, then the service's replicas, then all tasks,
+    /// then the node ID.
     static final Comparator<Candidate> BEST_FIRST = (one, other) -> {
         int order = Integer.compare(one.failures, other.failures);
         order = order != 0 ? order : Integer.compare(one.replicas, other.replicas);
@@ -26,8 +27,10 @@ final class Candidate {
     private int replicas;
     private Load load;
 
-    /// @param failures recent failures of the revision, if there are enough to count
-    /// @param replicas the service's tasks on the node
+    /// Creates a candidate from a node's current load.
+    ///
+    /// @param failures the revision's recent failures on the node; 0 if too few to count
+    /// @param replicas the number of the service's tasks on the node
     Candidate(Node node, Load load, int failures, int replicas) {
         this.node = node;
         this.load = load;
@@ -47,12 +50,13 @@ final class Candidate {
         return replicas;
     }
 
+    /// Adds one task's reservations to the candidate's load.
     void place(PlacementRequirements need) {
         replicas++;
         load = load.adjust(need.reserved(), 1, 1);
     }
 
-    /// The first reason why the node cannot accept a task; empty if it can.
+    /// Returns the first reason why the node cannot accept a task; empty if the task fits.
     Optional<NodeRejection> refusal(PlacementRequirements need) {
         if (!Filters.acceptsTasks(node)) {
             return Optional.of(NodeRejection.NOT_AVAILABLE);
@@ -78,7 +82,8 @@ final class Candidate {
         return need.orderBudget().test(node) ? Optional.empty() : Optional.of(NodeRejection.DAEMON_MEMORY);
     }
 
-    /// A task without reservations fits even on a node whose resources are all reserved.
+    /// Returns true if the node's unreserved CPU, memory and generic resources cover the request. A task without
+    /// reservations fits even on a fully reserved node.
     private boolean hasRoom(Reservation requested) {
         TaskSpec.Resources capacity =
                 node.description().map(Node.Description::resources).orElse(TaskSpec.Resources.NONE);

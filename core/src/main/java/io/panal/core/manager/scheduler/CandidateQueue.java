@@ -4,14 +4,17 @@ import java.util.Iterator;
 import java.util.Optional;
 import java.util.PriorityQueue;
 
-/// The nodes that meet a need, best first. The order changes with each task that a node receives.
+/// A priority queue of the candidate nodes for a revision's tasks, best first. The order changes with each placed
+/// task.
 final class CandidateQueue {
     private final PlacementRequirements need;
     private final PriorityQueue<Candidate> heap = new PriorityQueue<>(Candidate.BEST_FIRST);
     private final Iterator<Candidate> remaining;
     private Optional<Candidate> lookahead = Optional.empty();
 
-    /// @param remaining further nodes, best first; the queue reads only as many as it needs
+    /// Creates a queue that reads candidates lazily.
+    ///
+    /// @param remaining the candidate nodes, best first; the queue reads only as many as needed
     CandidateQueue(PlacementRequirements need, Iterator<Candidate> remaining) {
         this.need = need;
         this.remaining = remaining;
@@ -26,7 +29,7 @@ final class CandidateQueue {
         heap.add(candidate);
     }
 
-    /// Assigns a task to the best node that has room for it, and returns the node.
+    /// Counts one task on the best node with room, and returns that node; empty if no node has room.
     Optional<Candidate> placeTask() {
         for (Optional<Candidate> best = pollBest(); best.isPresent(); best = pollBest()) {
             // A full node stays full, because a turn only adds tasks.

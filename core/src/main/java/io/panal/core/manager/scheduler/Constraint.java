@@ -10,18 +10,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// A placement constraint: `node.labels.disk==ssd`.
+/// A placement constraint, such as `node.labels.disk==ssd`.
 ///
-/// Keys and values are not case-sensitive, but names of labels are (swarmkit, `manager/constraint`).
+/// Keys and values are case-insensitive, but label names are case-sensitive (swarmkit, `manager/constraint`).
 ///
-/// @param equal true for `==`, false for `!=`
+/// @param equal whether the operator is `==` rather than `!=`
 public record Constraint(String key, boolean equal, String value) {
     private static final Pattern KEY = Pattern.compile("(?i)^[a-z_][a-z0-9\\-_.]+$");
     private static final Pattern VALUE = Pattern.compile("(?i)^[a-z0-9:\\-_\\s.*()?+\\[\\]\\\\^$|/]+$");
     private static final String NODE_LABEL = "node.labels.";
     private static final String ENGINE_LABEL = "engine.labels.";
 
-    /// The expression is not a valid constraint. The message is Docker's.
+    /// Signals that an expression is not a valid constraint. The message has Docker's wording.
     public static final class Malformed extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -30,6 +30,9 @@ public record Constraint(String key, boolean equal, String value) {
         }
     }
 
+    /// Parses an expression of the form `key==value` or `key!=value`.
+    ///
+    /// @throws Malformed if the operator is missing, or the key or value is invalid
     public static Constraint parse(String expression) throws Malformed {
         for (String operator : List.of("==", "!=")) {
             int at = expression.indexOf(operator);
@@ -49,14 +52,17 @@ public record Constraint(String key, boolean equal, String value) {
         throw new Malformed("constraint expected one operator from ==, !=");
     }
 
-    /// The constraints of a task.
+    /// Parses the placement constraints of a validated task spec.
     ///
-    /// @throws IllegalStateException if one is malformed, although `manager/control` checks them
+    /// @throws IllegalStateException if a constraint is malformed, which the validation in `manager/control`
+    ///     should prevent
     public static List<Constraint> of(TaskSpec spec) {
         return of(spec.placement().map(TaskSpec.Placement::constraints).orElse(List.of()));
     }
 
-    /// @throws IllegalStateException if one is malformed
+    /// Parses constraint expressions that have already been validated.
+    ///
+    /// @throws IllegalStateException if an expression is malformed
     public static List<Constraint> of(List<String> expressions) {
         List<Constraint> constraints = new ArrayList<>(expressions.size());
         for (String expression : expressions) {
@@ -69,10 +75,13 @@ public record Constraint(String key, boolean equal, String value) {
         return constraints;
     }
 
+    /// Returns true if the node meets all constraints, or if the list is empty.
     public static boolean allMatch(List<Constraint> constraints, Node node) {
         return constraints.isEmpty() || constraints.stream().allMatch(constraint -> constraint.isMetBy(node));
     }
 
+    /// Returns true if the node meets this constraint. A missing label counts as an empty string, and no node
+    /// meets an unknown key.
     public boolean isMetBy(Node node) {
         String lower = key.toLowerCase(Locale.ROOT);
         if (lower.startsWith(NODE_LABEL)) {
@@ -100,7 +109,7 @@ public record Constraint(String key, boolean equal, String value) {
         return labels.getOrDefault(key.substring(prefix.length()), "");
     }
 
-    /// The value is an address or a subnet.
+    /// Returns true if the constraint's value, an IPv4 address or subnet, contains the address.
     private boolean containsAddress(String address) {
         return Subnet.parse(value)
                 .flatMap(range -> Subnet.parseAddress(address).map(range::contains))

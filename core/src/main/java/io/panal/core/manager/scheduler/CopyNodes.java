@@ -12,18 +12,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// Says which nodes may get a copy of some volumes when no user has named the node.
+/// Restricts which nodes may receive a copy of certain volumes when the leader, rather than a user, chooses the
+/// node.
 ///
-/// @param constraints those of [Label#VOLUME_COPY_NODES] on the swarm and on each volume; all must hold
+/// @param constraints the constraints of [Label#VOLUME_COPY_NODES] on the swarm and on each volume; a node must
+///     meet all
 public record CopyNodes(List<Constraint> constraints) {
-    /// The first release whose leader obeys the label.
+    /// The first Panal release whose leader enforces [Label#VOLUME_COPY_NODES].
     public static final String RELEASE = "0.3.1";
 
+    /// Combines the swarm's restriction on copy nodes with the restrictions of these volumes.
     public static CopyNodes of(Collection<Volume> volumes, View view) {
         return ofLabels(volumes.stream().map(Volume::labels), view);
     }
 
-    /// Returns the nodes for volumes with these labels, which need not be pinned yet.
+    /// Returns the restriction for volumes with these labels. The volumes need not be pinned yet.
     public static CopyNodes ofLabels(Stream<Map<String, String>> volumeLabels, View view) {
         Stream<Settings> settings = Stream.concat(
                 view.cluster().stream().map(swarm -> Settings.of(swarm.spec().labels(), LabelPlace.SWARM)),
@@ -34,10 +37,12 @@ public record CopyNodes(List<Constraint> constraints) {
                 .toList()));
     }
 
+    /// Returns true if the node exists and may receive a copy of the volumes.
     public boolean allows(Id<Node> node, View view) {
         return view.nodes().find(node).filter(this::allows).isPresent();
     }
 
+    /// Returns true if the node may receive a copy of the volumes.
     public boolean allows(Node node) {
         return Constraint.allMatch(constraints, node);
     }

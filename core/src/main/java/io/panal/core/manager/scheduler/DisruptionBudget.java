@@ -20,9 +20,11 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Decides whether the leader may take a task of a service away now; see `Label.MAX_UNAVAILABLE`.
+/// Decides whether the leader may voluntarily stop a task now, without exceeding the service's limit of
+/// unavailable replicas (members). See `Label.MAX_UNAVAILABLE`.
 ///
-/// It describes one state, and what [#tryDisrupt] has granted since. Create a new instance for each step.
+/// An instance covers one cluster state, plus the disruptions that [#tryDisrupt] has granted since. Each step
+/// needs a new instance.
 public final class DisruptionBudget {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
@@ -30,16 +32,17 @@ public final class DisruptionBudget {
     private final View view;
     private final Predicate<Id<Node>> isNodeResponsive;
     private final Predicate<Instant> isInMonitorPeriod;
-    /// By [Task#slotName]. Filled at the first question, because that reads all tasks of the service.
+    /// The unavailable members, by [Task#slotName]. Computed lazily, because the computation reads all tasks of
+    /// the service.
     private final Map<String, UnavailableMember> unavailable = new TreeMap<>();
 
     private boolean isCounted;
 
-    /// A member that does not count.
+    /// A replica (member) that counts as unavailable for the disruption budget.
     ///
-    /// @param phrase its name and the reason: `etcd.3, whose node two is down`
-    /// @param isTransient whether it should end with nobody's help
-    /// @param node where the member is or belongs
+    /// @param phrase the member's name and the reason, such as `etcd.3, whose node two is down`
+    /// @param isTransient whether the member should recover without intervention
+    /// @param node the node on which the member runs or belongs
     public record UnavailableMember(String phrase, Instant since, boolean isTransient, Optional<Node> node) {}
 
     private DisruptionBudget(Service service, View view, Predicate<Id<Node>> isNodeResponsive, Predicate<Instant> isInMonitorPeriod) {
@@ -49,6 +52,8 @@ public final class DisruptionBudget {
         this.isInMonitorPeriod = isInMonitorPeriod;
     }
 
+    /// Creates a service's budget for the turn's current draft. Members on unresponsive nodes count as
+    /// unavailable.
     public static DisruptionBudget of(Service service, Turn turn) {
         return new DisruptionBudget(
                 service,
@@ -57,21 +62,21 @@ public final class DisruptionBudget {
                 start -> turn.adjustForClockJumps(start).plus(monitorPeriod(service)).isAfter(turn.now()));
     }
 
-    /// For readers of the state.
+    /// Creates a service's budget from the cluster state alone, for callers outside a turn.
     ///
-    /// @param now by the state's time stamps
+    /// @param now the current time, on the clock of the state's timestamps
     public static DisruptionBudget at(Instant now, Service service, View view) {
         return new DisruptionBudget(
                 service, view, _ -> true, start -> start.plus(monitorPeriod(service)).isAfter(now));
     }
 
-    /// When to ask again after a refusal.
+    /// Returns when to retry after the budget has denied a disruption.
     public static Instant retryAt(Turn turn) {
         return turn.now().plus(POLL_INTERVAL);
     }
 
-    /// For how long a new task must have been ready before it counts. A rollback's own period can only be longer,
-    /// because Docker's clients fill in their default there.
+    /// Returns how long a new task must have been ready to count as available. The rollback config can only
+    /// lengthen the period, because Docker's clients fill in a default there.
     public static Duration monitorPeriod(Service service) {
         boolean isRollback = service.updateStatus()
                 .filter(status -> status.state() == Service.UpdateState.ROLLBACK_STARTED)
@@ -84,7 +89,8 @@ public final class DisruptionBudget {
                 .orElseThrow();
     }
 
-    /// Whether the service has a budget, and the task is ready.
+    /// Returns true if stopping the task counts against a budget: the service has a budget, and the task is
+    /// desired, ready and on a node that is up.
     public boolean protects(Task task) {
         return service.spec().maxUnavailable().isPresent()
                 && task.isDesired()
@@ -95,7 +101,8 @@ public final class DisruptionBudget {
                         .isPresent();
     }
 
-    /// The member for which a task must wait; empty if it may go.
+    /// Returns the unavailable member that must recover before the task may be stopped; empty if the task may stop
+    /// now.
     public Optional<UnavailableMember> findBlockingMember(Task task) {
         if (!protects(task)) {
             return Optional.empty();
@@ -109,7 +116,8 @@ public final class DisruptionBudget {
                         .min(Comparator.comparing(UnavailableMember::isTransient));
     }
 
-    /// Counts a task as missing from now on, if it may go.
+    /// Returns true if the budget allows stopping the task, and in that case counts the task as unavailable from
+    /// now on.
     public boolean tryDisrupt(Task task) {
         if (findBlockingMember(task).isPresent()) {
             return false;
@@ -120,6 +128,7 @@ public final class DisruptionBudget {
         return true;
     }
 
+    /// Returns true if no member of the service is unavailable.
     public boolean areAllAvailable() {
         return unavailableMembers().isEmpty();
     }
@@ -162,6 +171,8 @@ public final class DisruptionBudget {
                         true));
     }
 
+    /// Returns the member as unavailable if a move of the volume stops the task, or a backup or replication round
+    /// may pause the task.
     private Optional<UnavailableMember> findVolumeDisruption(Task task, Volume volume) {
         boolean isHere = volume.owner().equals(task.nodeId());
         if ((volume.isHeld() || !isHere) && VolumeClaims.of(task, view).contains(volume)) {
@@ -201,7 +212,7 @@ public final class DisruptionBudget {
         return new UnavailableMember(memberName(task) + ", " + clause, task.meta().updatedAt(), isTransient, nodeOf(task));
     }
 
-    /// Such as `etcd.3`, or `etcd.server-2` for a global service.
+    /// Returns a member's display name, such as `etcd.3`, or `etcd.server-2` for a global service.
     public String memberName(Task task) {
         return service.spec().name() + "."
                 + (task.isGlobal() ? nodeOf(task).map(Node::hostname).orElse("") : task.slotName());

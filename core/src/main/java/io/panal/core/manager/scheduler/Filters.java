@@ -6,16 +6,17 @@ import io.panal.core.text.Architectures;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Checks the properties of a node that do not depend on its other tasks.
+/// The scheduler's node filters that do not depend on the node's other tasks: availability, platform and plugins.
 public final class Filters {
     private Filters() {}
 
-    /// Whether a node accepts new tasks at all.
+    /// Returns true if a node can get new tasks: the status is ready, and the availability is active.
     public static boolean acceptsTasks(Node node) {
         return node.status().state() == Node.State.READY && node.spec().availability() == Node.Availability.ACTIVE;
     }
 
-    /// Whether the image supports the node's platform. A spec without platforms fits everywhere.
+    /// Returns true if the spec's image supports the node's OS and architecture. A spec without platforms matches
+    /// every node.
     public static boolean supportsPlatform(TaskSpec spec, Node node) {
         List<TaskSpec.Platform> platforms =
                 spec.placement().map(TaskSpec.Placement::platforms).orElse(List.of());
@@ -25,8 +26,8 @@ public final class Filters {
                         .isPresent();
     }
 
-    /// Whether the node has the volume and log drivers that the spec names. If a node reports no plugins of a
-    /// kind, for example because it has not connected yet, this check is skipped.
+    /// Returns true if the node has the volume and log drivers that the spec names. The check is skipped for a
+    /// plugin type of which the node reports none, as before the first connection.
     public static boolean hasPlugins(TaskSpec spec, Node node) {
         if (spec.logDriver().isEmpty() && spec.mounts().isEmpty()) {
             return true;

@@ -16,16 +16,19 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
-/// Holds back a task that would pin a new volume, until the nodes have checked what it needs on their hosts.
+/// Delays scheduling a task that would pin a new volume, until the nodes have checked the task's host
+/// requirements.
 ///
-/// Any other task simply tries the next node after a rejection.
+/// Any other task is simply retried on the next node after a rejection.
 public final class HostCheckHolds {
-    /// Limits the wait for a node that is slow, or whose file system hangs.
+    /// Limits the wait for the host check results of a node that is slow, or whose file system hangs.
     private static final Duration RESULT_TIMEOUT = Duration.ofSeconds(5);
 
     private HostCheckHolds() {}
 
-    /// Returns the tasks that must not get a node in this turn.
+    /// Returns the tasks that must not be scheduled in this turn, because host checks are pending.
+    ///
+    /// @param askAgain the callback that schedules a service's reconciliation for the end of the wait
     public static List<Id<Task>> findHeldTasks(Turn turn, BiConsumer<Id<Service>, Instant> askAgain) {
         View view = turn.view();
         Map<Id<Service>, Boolean> isPending = new TreeMap<>();

@@ -20,9 +20,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/// What a service's tasks need on their hosts. Only nodes that meet its constraints are asked for it.
+/// The paths, devices, ports and networks that a service's tasks need on a host. Only nodes that meet the
+/// service's constraints check these requirements.
 ///
-/// Nodes check nothing but what a stored service names, so users can probe only what they may use.
+/// Nodes check only requirements of stored services, so users can probe only resources that the users may use
+/// anyway.
 ///
 /// @param requirements the requirements, whose paths may contain placeholders
 /// @param templated the service, if a path contains placeholders
@@ -31,17 +33,20 @@ public record HostRequirements(
         List<Constraint> constraints,
         Priority priority,
         Optional<Service> templated) {
-    /// Limits the size of a node's orders. A longer path is not checked.
+    /// Limits the length of a checked host path, and thus the size of a node's orders. A longer path is not
+    /// checked.
     private static final int PATH_CHARACTERS_MAX = 1024;
 
-    /// The order in which services get room on a node's checklist.
+    /// The order in which the requirements of services are admitted to a node's size-limited checklist, most
+    /// important first.
     public enum Priority {
         WITH_STANDBY,
         WITH_PINNED_VOLUME,
         OTHER
     }
 
-    /// Returns the requirements of a service; empty if it has none, or is global and so has no choice of nodes.
+    /// Returns the host requirements of a service. Returns empty if there are none, or for a global service, which
+    /// has no choice of nodes.
     public static Optional<HostRequirements> of(Service service, View view) {
         ServiceSpec spec = service.spec();
         if (spec.mode() instanceof ServiceSpec.Mode.Global || spec.mode() instanceof ServiceSpec.Mode.GlobalJob) {
@@ -110,12 +115,14 @@ public record HostRequirements(
                 .orElse(Priority.OTHER);
     }
 
-    /// Returns whether nodes also report the requirements that they meet, because a wrong choice of a node lasts.
+    /// Returns true if nodes must also report the requirements that are met. This applies to services with pinned
+    /// volumes, for which a wrong choice of node persists.
     public boolean needsConfirmation() {
         return priority != Priority.OTHER;
     }
 
-    /// Returns what one node must have, without the paths that differ between the service's tasks.
+    /// Returns the requirements that one node must check, with placeholders expanded. Omits paths that differ
+    /// between the service's tasks, and is empty if the node fails the constraints.
     public List<HostRequirement> forNode(Node node) {
         return Constraint.allMatch(constraints, node)
                 ? requirements.stream()

@@ -9,13 +9,16 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/// Keeps a service's only task on the node whose own disk has its volume with `o: bind`.
+/// Keeps a service's only task on the node whose local disk holds the task's `o: bind` volume.
 ///
-/// Only a node knows whether such a directory is shared, so the slot's earlier tasks tell.
+/// Only a node can determine whether such a directory is on shared storage, so the status of the slot's earlier
+/// tasks decides.
 ///
-/// @param paths the volumes' directories
+/// @param paths the volumes' directories on the host
 record LocalData(Node node, List<String> paths) {
-    /// @return empty if the task may run anywhere, also after its node was removed
+    /// Returns the node to which the task is bound by data on a local disk.
+    ///
+    /// @return empty if the task may run anywhere, including after the removal of that node
     static Optional<LocalData> of(Task task, View view) {
         List<String> paths = paths(task, view);
         if (paths.isEmpty()

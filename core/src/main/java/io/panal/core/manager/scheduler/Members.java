@@ -16,16 +16,17 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 
-/// The slots of a service with a [DisruptionBudget], and their nodes.
+/// Lists the members (replica slots) of a service with a [DisruptionBudget], and the members' nodes.
 public final class Members {
+    /// Orders a slot's tasks so that the newest desired task is the maximum.
     private static final Comparator<Task> BY_RELEVANCE = Comparator.comparing(Task::isDesired)
             .thenComparing(task -> task.meta().equals(Meta.UNSTAMPED))
             .thenComparing(task -> task.meta().createdAt());
 
     private Members() {}
 
-    /// The newest task of each slot, by [Task#slotName]. A node stays a member of a global service while it is
-    /// down or drained, until it is removed or the constraints exclude it.
+    /// Returns the newest task of each slot, by [Task#slotName]. A down or drained node remains a member of a
+    /// global service until removed, or excluded by the constraints.
     public static Map<String, Task> of(Service service, View view) {
         List<Constraint> constraints = Constraint.of(service.spec().taskTemplate());
         Map<String, Task> members = new TreeMap<>();
@@ -43,7 +44,7 @@ public final class Members {
         return members;
     }
 
-    /// The task's node, or that of the volume for which it waits.
+    /// Returns the task's node, or for an unassigned task the node that owns the task's pinned volume.
     static Optional<Id<Node>> homeNode(Task task, View view) {
         return task.nodeId()
                 .or(() -> VolumeClaims.of(task, view).stream()
@@ -51,7 +52,7 @@ public final class Members {
                         .findFirst());
     }
 
-    /// How many members each node has once the moves that are under way have ended.
+    /// Returns how many members each node will have once the running volume moves have ended.
     public static Map<Id<Node>, Integer> countByNode(Service service, View view) {
         Map<Id<Node>, Integer> counts = new TreeMap<>();
         for (Task task : of(service, view).values()) {
@@ -65,8 +66,8 @@ public final class Members {
         return counts;
     }
 
-    /// Whether one more member would give a node more than the budget, and more than its share of the nodes that
-    /// suit the service, available or not.
+    /// Returns true if another member on `target` would exceed both the disruption budget and the node's fair
+    /// share. The share counts the nodes that suit the service, including unavailable nodes with members.
     public static boolean wouldCrowd(Service service, Node target, View view) {
         if (service.spec().maxUnavailable().isEmpty()) {
             return false;

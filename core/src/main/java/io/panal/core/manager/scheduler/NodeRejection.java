@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.stream.Collectors;
 
-/// The reasons why a node cannot accept a task, in the order of the checks, with Docker's words.
+/// The reasons why the scheduler rejects a node for a task, in the order of the checks, with Docker's messages.
 enum NodeRejection {
     NOT_AVAILABLE("%d %s not available for new tasks"),
     RESOURCES("insufficient resources on %d %s"),
@@ -27,7 +27,8 @@ enum NodeRejection {
         return messageFormat.formatted(nodes, nodes == 1 ? "node" : "nodes");
     }
 
-    /// Returns `no suitable node (insufficient resources on 2 nodes)`, with the most frequent reason first.
+    /// Formats the numbers of rejected nodes as a task error, such as `no suitable node (insufficient resources on
+    /// 2 nodes)`. The most frequent reason comes first.
     static String summarize(NavigableMap<NodeRejection, Integer> counts) {
         List<Map.Entry<NodeRejection, Integer>> sorted = counts.entrySet().stream()
                 .sorted(Comparator.comparingInt((Map.Entry<NodeRejection, Integer> entry) -> -entry.getValue())

@@ -18,10 +18,11 @@ import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 
-/// Whether each node would accept another task of a service, and the first reason why not, with numbers.
+/// Explains whether each node would accept another task of a service, giving the first reason for a rejection with
+/// figures.
 ///
-/// A node that lacks something on its host gets no volume and no standby, and gets a task only if no other node takes
-/// it. It then rejects the task as Docker does, so that the user sees the error and an update fails.
+/// A node with an unmet host requirement gets no volume and no standby, and gets a task only if no other node
+/// fits. The node then rejects the task as Docker does, so that the user sees the error and an update fails.
 public final class NodeSuitability {
     private static final long GIB = 1L << 30;
     private static final long MIB = 1L << 20;
@@ -39,14 +40,16 @@ public final class NodeSuitability {
                 .flatMap(service -> HostRequirements.of(service, view));
     }
 
-    /// @param reason empty if the node would accept the task
+    /// The result of checking one node for another task of a service.
+    ///
+    /// @param reason the reason for rejecting the task; empty if the node would accept the task
     public record NodeVerdict(Id<Node> node, Optional<String> reason) {}
 
     static NodeSuitability forService(Service service, View view) {
         return new NodeSuitability(view, PlacementRequirements.of(view.revisions().require(service.revision())));
     }
 
-    /// All nodes, ordered by id.
+    /// Returns, for each node in ID order, whether the node would accept another task of the service.
     public static List<NodeVerdict> of(Service service, View view) {
         NodeSuitability suitability = forService(service, view);
         return view.nodes().all().stream()
@@ -54,7 +57,7 @@ public final class NodeSuitability {
                 .toList();
     }
 
-    /// What would give a node to a task that has found none.
+    /// Returns advice for the user on how to make an unschedulable task fit on a node.
     public static String suggestRemedy(Task waiting, View view) {
         PlacementRequirements need = PlacementRequirements.of(view.revisionOf(waiting));
         String service = view.services().require(waiting.serviceId()).spec().name();
@@ -81,12 +84,12 @@ public final class NodeSuitability {
         };
     }
 
-    /// Whether a task waits for the node on whose disk its volume with `o: bind` is.
+    /// Returns true if a pending task can run only on the node whose local disk holds the task's `o: bind` volume.
     public static boolean isBoundToDisk(Task waiting, View view) {
         return LocalData.of(waiting, view).isPresent();
     }
 
-    /// Why a node refuses a task, as a clause that can follow "which"; empty if it accepts the task.
+    /// Returns why a node rejects a task, as a clause that can follow "which"; empty if the node accepts the task.
     static Optional<String> rejectionClause(PlacementRequirements need, Node node, Candidate candidate, View view) {
         var suitability = new NodeSuitability(view, need);
         return candidate.refusal(need).map(refusal -> switch (refusal) {
@@ -98,7 +101,8 @@ public final class NodeSuitability {
         });
     }
 
-    /// Returns why the node of a task that has not started will reject it: `NODE lacks the bind source /srv`.
+    /// Predicts why the node of a newly assigned task will reject the task, such as
+    /// `NODE lacks the bind source /srv`. Returns empty if no rejection is expected.
     public static Optional<String> expectedRejection(Task task, View view) {
         if (task.status().state() != TaskState.ASSIGNED) {
             return Optional.empty();
@@ -109,14 +113,14 @@ public final class NodeSuitability {
                 .flatMap(node -> suitability.hostObstacle(node).map(reason -> node.hostname() + " " + reason));
     }
 
-    /// Returns what a node's host is known to lack for the task, as a clause that can follow "which".
+    /// Describes a host requirement that the node is known not to meet, as a clause that can follow "which".
     Optional<String> hostObstacle(Node node) {
         return findRequirement(node, HostCheckResults::lacks)
                 .or(() -> missingAddress(node))
                 .map("lacks "::concat);
     }
 
-    /// Names a requirement on which a node has yet to report.
+    /// Describes a host requirement that the node must confirm, but has not reported on yet.
     Optional<String> pendingCheck(Node node) {
         return requirements.filter(HostRequirements::needsConfirmation).isPresent()
                 ? findRequirement(node, HostCheckResults::isPending)
@@ -134,7 +138,8 @@ public final class NodeSuitability {
                 .map(HostRequirement::describe);
     }
 
-    /// Names an address of a host port that the node does not have. A moving address may still come to it.
+    /// Describes a host IP address that a published port needs and the node lacks. A moving address that may fail
+    /// over to the node counts as available.
     private Optional<String> missingAddress(Node node) {
         for (PortConfig port : need.revision().hostPorts()) {
             String address = port.address();
@@ -149,7 +154,7 @@ public final class NodeSuitability {
         return Optional.empty();
     }
 
-    /// For a node that takes no tasks.
+    /// Returns "is down", "is drained" or "is paused" for a node that accepts no tasks.
     static String unavailabilityClause(Node node) {
         if (node.status().state() != Node.State.READY) {
             return "is down";
@@ -212,7 +217,8 @@ public final class NodeSuitability {
         return bytes >= GIB ? formatQuotient(bytes, GIB) + " GiB" : formatQuotient(bytes, MIB) + " MiB";
     }
 
-    /// Rounded down, so that free resources never look sufficient.
+    /// Formats `count / unit` with up to two decimals. Rounds down, so that insufficient free resources never look
+    /// sufficient.
     private static String formatQuotient(long count, long unit) {
         return BigDecimal.valueOf(count)
                 .divide(BigDecimal.valueOf(unit), 2, RoundingMode.DOWN)

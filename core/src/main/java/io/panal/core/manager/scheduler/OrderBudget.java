@@ -16,16 +16,18 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/// Limits the specs, secrets and configs of deployers' tasks on one node.
+/// Limits the total size of the specs, secrets and configs of deployers' tasks on one node.
 ///
-/// A node gets all of its orders in one message when it connects, and keeps them in its heap. Without this limit,
-/// stacks that are within their shares could together send a node more than it can take.
+/// A connecting node receives all orders in one message, and keeps the orders in the heap. Without this limit,
+/// stacks that are each within quota could together exhaust a node's memory.
 final class OrderBudget implements Predicate<Node> {
-    /// The orders may take one part in so many of the node's heap.
+    /// Limits a node's orders to the daemon's heap size divided by this number.
     private static final int HEAP_DIVISOR = 12;
-    /// The leader ends a session for which more than 32 MiB wait.
+    /// Limits a node's orders regardless of the heap size, because the leader ends a session with more than 32 MiB
+    /// queued.
     private static final long BYTES_MAX = 28 << 20;
-    /// An ordinary task fits everywhere, so that large ones cannot keep it off a node.
+    /// The size up to which a task is exempt from the budget, so that large tasks cannot keep an ordinary task off
+    /// a node.
     private static final int EXEMPT_BYTES = 16 << 10;
 
     private final Service service;
@@ -39,7 +41,8 @@ final class OrderBudget implements Predicate<Node> {
         this.view = view;
     }
 
-    /// Returns a test of whether a node has room for tasks of the revision.
+    /// Returns a filter for the nodes whose orders have room for the revision's tasks. Accepts all nodes for small
+    /// tasks and for an administrator's service.
     static Predicate<Node> of(Revision revision, View view) {
         Optional<Service> service = view.services().find(revision.serviceId()).filter(Service::isConfined);
         TaskFileSizes files = view.footprints().filesOf(revision.id());
@@ -56,7 +59,8 @@ final class OrderBudget implements Predicate<Node> {
                 || hasRoomByNode.computeIfAbsent(node.id(), id -> measureOrders(id) <= bytesMax);
     }
 
-    /// Returns the size of the node's orders if it got all tasks of the service.
+    /// Returns the size in bytes of the deployers' part of a node's orders, if the node ran all tasks of the
+    /// service.
     private long measureOrders(Id<Node> node) {
         Footprints footprints = view.footprints();
         long bytes = footprints.of(service).templateBytesOn(1);

@@ -20,7 +20,8 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Assigns a task with named local volumes to their node, and pins those that have none yet.
+/// Schedules tasks with named local volumes: assigns each task to the node that owns the volumes, and pins new
+/// volumes to the chosen node.
 final class PinnedTasks {
     private final Turn turn;
     private final UnclaimedVolumes unclaimed;
@@ -30,7 +31,7 @@ final class PinnedTasks {
         this.unclaimed = unclaimed;
     }
 
-    /// The names of the volumes that decide a task's node; empty if it may run anywhere.
+    /// Returns the names of the volumes that determine a task's node; empty if the task may run anywhere.
     List<String> bindingVolumeNames(Task task, View view) {
         Set<String> names = new LinkedHashSet<>();
         for (VolumeUse use : VolumeClaims.pinningUses(task, view)) {
@@ -43,7 +44,8 @@ final class PinnedTasks {
         return List.copyOf(names);
     }
 
-    /// Whether the task's volumes are new and its slot's alone, so that it can be placed as one without volumes.
+    /// Returns true if the task's volumes are new and used only by the task's slot, so that the task can be
+    /// scheduled like a task without volumes.
     boolean isUnbound(Task task, List<String> names, View view) {
         for (String name : names) {
             if (view.volumeNamed(name).isPresent()
@@ -66,7 +68,8 @@ final class PinnedTasks {
                 && users.getFirst().slots().equals(List.of(task.origin().slot()));
     }
 
-    /// Pins the volumes of such a task. Does not read the draft, which would store each change by itself.
+    /// Pins the new volumes of a task that passed [#isUnbound] to the chosen node. Avoids reading the draft, which
+    /// would index each change separately.
     void pinUnbound(Task task, Id<Node> node, View view) {
         for (String name : bindingVolumeNames(task, view)) {
             turn.put(Volume.create(turn.newId(), name, VolumeClaims.labels(name, view))
@@ -74,8 +77,11 @@ final class PinnedTasks {
         }
     }
 
-    /// @param chooseNode chooses a node for a task whose volumes have none
-    /// @return false if nothing binds the task, and no node suits it
+    /// Assigns a task to the node of the task's volumes, pinning new volumes first, or records why the task must
+    /// wait.
+    ///
+    /// @param chooseNode the fallback that chooses a node if the volumes have none
+    /// @return false if no volume binds the task and no node is suitable
     boolean place(Task task, PlacementRequirements need, Supplier<Optional<Id<Node>>> chooseNode) {
         List<String> names = bindingVolumeNames(task, turn.view());
         Optional<Volume> bound =
@@ -113,6 +119,7 @@ final class PinnedTasks {
         }
     }
 
+    /// Returns an error message if a volume's data is still in Docker, and not yet handed over to Panal.
     private Optional<String> checkCarriedFromDocker(Task task) {
         View view = turn.view();
         return VolumeClaims.pinningUses(task, view).stream()
@@ -120,7 +127,8 @@ final class PinnedTasks {
                 .findFirst();
     }
 
-    /// Only a user knows which of several copies has the right data.
+    /// Returns an error message if several nodes have data under the same unpinned volume name. Only a user can
+    /// decide which copy is right.
     private Optional<String> checkAmbiguousCopies(List<String> names) {
         return names.stream()
                 .flatMap(name -> Stream.of(unclaimed.holders(List.of(name), Volume.Content.FILLED, turn.view()))
@@ -139,6 +147,8 @@ final class PinnedTasks {
                 .toList();
     }
 
+    /// Returns why a task cannot start on the node of these volumes: a volume is unreachable or moving, the
+    /// volumes are on different nodes, or the node is unsuitable.
     private Optional<String> obstacle(List<Volume> volumes, PlacementRequirements need, View view) {
         for (Volume volume : volumes) {
             Optional<String> lost =
@@ -160,7 +170,8 @@ final class PinnedTasks {
                         .map(reason -> VolumeWaits.explainUnsuitableOwner(first, reason, view)));
     }
 
-    /// A host that has left the swarm and joined it again is a new node, with the volumes of the old one.
+    /// Returns a message suffix that names a node with unpinned data of the same volume name, or an empty string.
+    /// A host that has left and rejoined the swarm is a new node with the old node's volumes.
     private String hintAtOtherCopy(Volume volume, View view) {
         return unclaimed.holders(List.of(volume.name()), Volume.Content.FILLED, view).stream()
                 .findFirst()
@@ -168,8 +179,9 @@ final class PinnedTasks {
                 .orElse("");
     }
 
-    /// The first node of volumes: where other volumes of their services are, or where files of such a name are,
-    /// even if the task cannot run there; otherwise a node that suits all their services.
+    /// Chooses the node for volumes that are not pinned yet. Prefers a node with existing data of that name, or
+    /// with other volumes of the same services, even if the task cannot run there. Otherwise chooses a node that
+    /// suits all services that mount the volumes.
     private Optional<Node> chooseInitialNode(List<String> names, Supplier<Optional<Id<Node>>> chooseNode) {
         View view = turn.view();
         VolumeClaims.Group group = VolumeClaims.group(names.getFirst(), view);
@@ -185,7 +197,8 @@ final class PinnedTasks {
                 .or(() -> chooseNode.get().flatMap(view.nodes()::find));
     }
 
-    /// A volume whose files are on another node stays there, so that the task does not start with an empty one.
+    /// Pins the unowned volumes to `node`. A volume whose data is on another node is pinned to that node instead,
+    /// so that the task does not start with an empty volume.
     private void pin(List<String> names, Node node) {
         View view = turn.view();
         for (String name : names) {

@@ -10,22 +10,22 @@ import io.panal.core.store.View;
 import java.util.List;
 import java.util.function.Predicate;
 
-/// The requirements of a revision's tasks for their node.
+/// The requirements that a node must meet to run a task of a revision.
 ///
-/// @param maxReplicas the most tasks of the service on one node; 0 for no limit
-/// @param orderBudget accepts the nodes whose orders have room for such tasks
+/// @param maxReplicas the maximum number of the service's tasks on one node; 0 for no limit
+/// @param orderBudget the filter for nodes whose orders have room for such a task's spec, secrets and configs
 record PlacementRequirements(
         Revision revision,
         Reservation reserved,
         List<Constraint> constraints,
         long maxReplicas,
         Predicate<Node> orderBudget) {
-    /// Returns the requirements that the revision itself states.
+    /// Returns the requirements that the revision's spec states, without the [OrderBudget].
     static PlacementRequirements of(Revision revision) {
         return of(revision, _ -> true);
     }
 
-    /// Returns these together with the [OrderBudget], for the assignment of tasks.
+    /// Returns the revision's requirements including the [OrderBudget], for assigning tasks to nodes.
     static PlacementRequirements forScheduling(Revision revision, View view) {
         return of(revision, OrderBudget.of(revision, view));
     }
@@ -44,7 +44,8 @@ record PlacementRequirements(
         return revision.serviceId();
     }
 
-    /// Checks the requirements that do not depend on the node's other tasks.
+    /// Returns true if the node meets the requirements that are independent of other tasks: availability,
+    /// constraints, plugins and platform.
     boolean suits(Node node) {
         return Filters.acceptsTasks(node)
                 && Constraint.allMatch(constraints, node)

@@ -10,14 +10,15 @@ import io.panal.core.store.View;
 import java.util.Comparator;
 import java.util.Optional;
 
-/// Decides whether a new task can only run on the node of its predecessor.
+/// Decides whether a replacement task needs, or should prefer, the node of the task's predecessor.
 public final class PredecessorPlacement {
     private PredecessorPlacement() {}
 
-    /// Whether a task that found no node would fit on its predecessor's node if the predecessor stopped.
+    /// Returns true if an unschedulable task needs the predecessor's host port, and would fit on that node once
+    /// the predecessor has stopped.
     ///
-    /// Only for tasks that need the same port of the node as the predecessor, because two tasks can never share
-    /// one. Other resources may become free later, and the old task serves until then.
+    /// Only ports count, because two tasks can never share a host port. Other resources may become free later, and
+    /// the old task serves until then.
     public static boolean needsPlaceOf(Task predecessor, Task waiting, View view) {
         PlacementRequirements need = PlacementRequirements.of(view.revisionOf(waiting));
         return need.reserved()
@@ -26,7 +27,7 @@ public final class PredecessorPlacement {
                 && fitsAfter(predecessor, need, view);
     }
 
-    /// Whether the predecessor's node accepts a task once the predecessor has ended.
+    /// Returns true if the predecessor's node could accept a new task once the predecessor has ended.
     static boolean fitsAfter(Task predecessor, PlacementRequirements need, View view) {
         Optional<Node> node = predecessor.nodeId().flatMap(at -> view.nodes().find(at));
         Reservation held =
@@ -44,7 +45,8 @@ public final class PredecessorPlacement {
                 .isEmpty();
     }
 
-    /// The stopping or stopped task whose node has pulled the images for a service's only task.
+    /// Returns the stopping or stopped predecessor of a service's only task, if the predecessor's node has
+    /// pre-pulled the new images.
     static Optional<Task> findPrePullingPredecessor(Task waiting, View view) {
         Optional<Service> service = view.services()
                 .find(waiting.serviceId())

@@ -23,13 +23,15 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// Finds the fewest moves after which tasks are spread as the scheduler would spread new ones.
+/// Finds the fewest moves after which the tasks are spread as the scheduler would spread new tasks.
 ///
-/// It first spreads each service over the values of its preferred labels and over the nodes. Then it evens out the
-/// nodes' numbers of tasks, with moves that leave each service as well spread. No task moves twice, and no move
-/// counts on resources that another one frees, because services move at their own pace.
+/// The planner first spreads each service over the values of the placement preference labels, and over the nodes.
+/// The planner then evens out the task counts of the nodes, with moves that keep each service equally well spread.
+///
+/// No task moves twice, and no move relies on resources that another move frees, because services move
+/// independently.
 public final class RebalancePlanner {
-    /// The moves of all services are one entry of the log.
+    /// Limits the task moves of one rebalance, because the moves of all services form one Raft log entry.
     private static final int MOVES_MAX = 1_000;
 
     private static final int SERVICES_MAX = 100;
@@ -39,20 +41,23 @@ public final class RebalancePlanner {
     private final NavigableMap<Id<Service>, List<Rebalance.Move>> moves = new TreeMap<>();
     private int moveCount;
 
-    /// @param isPartial whether there may be more to move than one rebalance can hold
+    /// The planned task moves of a rebalance, by service.
+    ///
+    /// @param isPartial whether the plan has reached a size limit, so that more tasks may need to move
     public record Moves(NavigableMap<Id<Service>, List<Rebalance.Move>> byService, boolean isPartial) {}
 
-    /// Where the tasks of one service are, after the moves so far.
+    /// The distribution of one service's tasks over the nodes, after the moves planned so far.
     private final class ServiceLayout {
         private final PlacementRequirements need;
         private final NodeSuitability suitability;
         private final List<String> spreadLabels;
         private final CopyNodes copyNodes;
-        /// Even numbers of tasks are not worth a copy of a volume.
+        /// Is true if the movable tasks have pinned volumes. Evening out the nodes' task counts does not
+        /// justify copying a volume.
         private final boolean hasVolumes;
         private final Map<Id<Node>, Deque<Task>> movable = new TreeMap<>();
 
-        /// The number of tasks in each branch, by [#branchKey].
+        /// The number of the service's tasks in each group of nodes, keyed by [#branchKey].
         private final Map<String, Integer> replicas = new TreeMap<>();
 
         ServiceLayout(Service service, List<Task> tasks) {
@@ -71,8 +76,8 @@ public final class RebalancePlanner {
                     .forEach(share -> view.nodes().find(share.node()).ifPresent(node -> add(node, share.tasks())));
         }
 
-        /// Names the nodes that have the same values as this one for the labels up to a level; below the last
-        /// label, each node is a branch.
+        /// Returns the key of the node's branch in the spread tree: the nodes with equal values for the spread
+        /// labels up to `level`. Below the last label, each node is a separate branch.
         String branchKey(Node node, int level) {
             return level == spreadLabels.size()
                     ? node.id().value()
@@ -105,7 +110,8 @@ public final class RebalancePlanner {
                             .isEmpty();
         }
 
-        /// Nodes in emptier branches come first, from a level downwards.
+        /// Returns a comparator that sorts nodes in branches with fewer replicas first, comparing from `level`
+        /// downwards.
         Comparator<Node> emptiestFirst(int level) {
             Comparator<Node> order = Comparator.comparingInt(node -> replicasInBranch(node, level));
             return level < spreadLabels.size()
@@ -113,6 +119,8 @@ public final class RebalancePlanner {
                     : order.thenComparingInt(node -> load(node.id()).tasks());
         }
 
+        /// Returns true if moving a task between the two nodes does not worsen the service's spread at any
+        /// level.
         boolean staysSpread(Node from, Node to) {
             return IntStream.rangeClosed(0, spreadLabels.size())
                     .allMatch(level -> branchKey(from, level).equals(branchKey(to, level))
@@ -124,7 +132,9 @@ public final class RebalancePlanner {
         this.view = view;
     }
 
-    /// @param movable the tasks that may move, by their service
+    /// Plans the moves that spread each service and even out the nodes' task counts.
+    ///
+    /// @param movable the tasks that may move, by service
     public static Moves plan(NavigableMap<Id<Service>, List<Task>> movable, View view) {
         var balance = new RebalancePlanner(view);
         view.services().all().forEach(balance::includePendingMoves);
@@ -143,7 +153,7 @@ public final class RebalancePlanner {
         return new Moves(balance.moves, balance.isFull());
     }
 
-    /// Only spreads one service, whatever else the nodes run.
+    /// Plans only the moves that spread one service, without evening out the nodes' total task counts.
     public static List<Rebalance.Move> planSpread(Service service, List<Task> movable, View view) {
         var balance = new RebalancePlanner(view);
         balance.spread(
@@ -153,7 +163,8 @@ public final class RebalancePlanner {
         return balance.moves.getOrDefault(service.id(), List.of());
     }
 
-    /// The node that a waiting task was planned for, if it is the first new task of a slot that moves.
+    /// Returns the node that the rebalance has planned for a pending task, if the task is the first new task of a
+    /// moving slot.
     static Optional<Node> findPlannedNode(Task task, Rebalance rebalance, View view) {
         int slot = task.origin().slot();
         Optional<Rebalance.Move> planned =
@@ -165,7 +176,7 @@ public final class RebalancePlanner {
         return isFirstTry ? view.nodes().find(planned.get().to()) : Optional.empty();
     }
 
-    /// Counts the moves of an earlier rebalance that have not begun.
+    /// Adjusts the node loads for the moves of the service's running rebalance that have not started yet.
     private void includePendingMoves(Service service) {
         service.rebalanceUnderWay()
                 .ifPresent(rebalance -> rebalance.moves().stream()
@@ -183,7 +194,8 @@ public final class RebalancePlanner {
         return loads.computeIfAbsent(node, view.loads()::of);
     }
 
-    /// Evens out the branches of a level, and then the branches inside each.
+    /// Plans moves that even out a service's replicas among the branches of one level of the spread tree, and then
+    /// recurses into each branch.
     private void spread(ServiceLayout layout, List<Node> nodes, int level) {
         while (!isFull()) {
             Optional<Node> from = nodes.stream().filter(layout::hasMovableTask).max(layout.emptiestFirst(level));
@@ -218,10 +230,10 @@ public final class RebalancePlanner {
         }
     }
 
-    /// Moves one task from a node to one that has at least two tasks less.
+    /// Plans moving one task from a node to a node with at least two tasks fewer.
     ///
-    /// @param targets the emptiest first
-    /// @return whether there is such a move
+    /// @param targets the candidate nodes, emptiest first
+    /// @return whether a move was planned
     private boolean tryMoveFrom(Node from, List<Node> targets, List<ServiceLayout> layouts) {
         for (Node to : targets) {
             if (load(from.id()).tasks() - load(to.id()).tasks() < 2) {
@@ -247,6 +259,7 @@ public final class RebalancePlanner {
         moveCount++;
     }
 
+    /// Counts a move in the node loads. The source node's reservations are not released.
     private void applyToLoads(Rebalance.Move move, Reservation reserved) {
         loads.put(move.from(), load(move.from()).adjust(reserved, 0, -1));
         loads.put(move.to(), load(move.to()).adjust(reserved, 1, 1));

@@ -7,15 +7,16 @@ import io.panal.core.store.Reservation;
 import java.util.Map;
 import java.util.Optional;
 
-/// A resource of which a node has too little left for a task.
+/// A resource of which a node has too little unreserved for a task.
 ///
-/// @param kind [#CPU] in billionths of a core, [#MEMORY] in bytes, or the name of a generic resource
+/// @param kind the resource: [#CPU] in billionths of a core, [#MEMORY] in bytes, or the name of a generic resource
 /// @param capacity the node's total amount
 record ResourceShortage(String kind, long requested, long free, long capacity) {
     static final String CPU = "cpu";
     static final String MEMORY = "memory";
 
-    /// The first resource that does not suffice; empty if all suffice.
+    /// Returns the first resource of which the node has less unreserved than requested; empty if all resources
+    /// suffice.
     static Optional<ResourceShortage> find(Reservation requested, Node node, Load load) {
         TaskSpec.Resources capacity =
                 node.description().map(Node.Description::resources).orElse(TaskSpec.Resources.NONE);

@@ -21,10 +21,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
-/// Assigns each waiting task to a node, or records why there is no suitable node.
+/// Assigns each pending task to a node, or records why no node is suitable.
 ///
-/// Create a new instance for each turn. The nodes' loads are in the state ([io.panal.core.store.Loads]), and each
-/// choice updates them.
+/// Each turn needs a new instance. The nodes' loads are part of the cluster state ([io.panal.core.store.Loads]),
+/// and each assignment updates the loads.
 public final class Scheduler {
     private final Turn turn;
 
@@ -35,7 +35,9 @@ public final class Scheduler {
         this.pinned = new PinnedTasks(turn, unclaimed);
     }
 
-    /// @param held tasks that must not get a node yet
+    /// Schedules the turn's pending tasks, as far as the batch has room.
+    ///
+    /// @param held the tasks that must not be scheduled yet
     public static void reconcile(Turn turn, NavigableSet<Id<Task>> held, UnclaimedVolumes unclaimed) {
         NavigableMap<Id<Revision>, List<Task>> waiting = new TreeMap<>();
         for (Task task : turn.pendingTasks()) {
@@ -52,7 +54,7 @@ public final class Scheduler {
         }
     }
 
-    /// Whether a task that has found no node would find one now, or be refused for other reasons.
+    /// Returns true if an unschedulable task would get a node now, or would fail for different reasons.
     public static boolean wouldRetryDiffer(Task task, View view) {
         NavigableMap<NodeRejection, Integer> counts = countRejections(
                 PlacementRequirements.forScheduling(view.revisionOf(task), view), view.nodes().all(), view);
@@ -61,7 +63,7 @@ public final class Scheduler {
                 || !NodeRejection.summarize(counts).equals(task.status().err());
     }
 
-    /// Whether one of the nodes accepts a task of the revision.
+    /// Returns true if at least one of the nodes can accept a task of the revision.
     public static boolean fitsOn(Collection<Node> nodes, Revision revision, View view) {
         PlacementRequirements need = PlacementRequirements.forScheduling(revision, view);
         return nodes.stream()
@@ -85,8 +87,8 @@ public final class Scheduler {
         }
     }
 
-    /// Gives a service's only task the node that has pulled for it, because nothing would serve during another
-    /// pull.
+    /// Places a service's only task on the node that has pre-pulled the image, because the service would be down
+    /// during another pull. Returns false if no such node is suitable.
     private boolean tryPlaceOnPrePulledNode(Task task, PlacementRequirements need) {
         View view = turn.view();
         Optional<Node> node = PredecessorPlacement.findPrePullingPredecessor(task, view)
@@ -100,7 +102,7 @@ public final class Scheduler {
         return node.isPresent();
     }
 
-    /// Places the tasks whose volumes decide their node, and returns the others.
+    /// Places the tasks whose volumes determine the node, and returns the remaining tasks.
     private List<Task> placeTasksWithVolumes(List<Task> tasks, PlacementRequirements need) {
         if (need.revision().spec().mounts().isEmpty()) {
             return tasks;
@@ -143,7 +145,8 @@ public final class Scheduler {
                 .map(Candidate::id);
     }
 
-    /// The nodes on which a revision has failed too often recently, or is expected to, with the number of failures.
+    /// Returns the failure counts of the nodes on which a revision has recently failed too often, or is expected
+    /// to fail again.
     private NavigableMap<Id<Node>, Integer> recentFailuresByNode(Id<Revision> revision) {
         Instant recent = turn.now().minus(turn.limits().failureWindow());
         NavigableMap<Id<Node>, Integer> failures = new TreeMap<>();
@@ -165,7 +168,8 @@ public final class Scheduler {
                         .anyMatch(mount -> mount.type().equals("bind"));
     }
 
-    /// A task whose node is decided, as in a global service, only waits for room there.
+    /// Assigns a task whose node is predetermined, as in a global service, or records why that node has no room
+    /// yet.
     private void assignToFixedNode(Task task, Optional<Id<Node>> nodeId, PlacementRequirements need) {
         Optional<Candidate> assigned =
                 nodeId.flatMap(at -> turn.view().nodes().find(at)).map(node -> Candidate.of(node, need, turn.view()));
@@ -182,9 +186,9 @@ public final class Scheduler {
         }
     }
 
-    /// Assigns tasks to the nodes that a rebalance has planned for them, where these still have room.
+    /// Assigns tasks to the nodes that a running rebalance has planned, if these nodes still have room.
     ///
-    /// @return the other tasks
+    /// @return the remaining tasks
     private List<Task> placeRebalancedTasks(List<Task> tasks, PlacementRequirements need) {
         Optional<Rebalance> rebalance =
                 turn.view().services().find(need.service()).flatMap(Service::rebalanceUnderWay);
@@ -205,6 +209,7 @@ public final class Scheduler {
         return others;
     }
 
+    /// Assigns tasks by the spread strategy, and records the reason for each task that fits on no node.
     private void spread(List<Task> tasks, PlacementRequirements need, BiConsumer<Task, Id<Node>> onPlaced) {
         Spread spread = new Spread(need, turn.view(), recentFailuresByNode(need.revision().id()));
         Optional<String> reason = Optional.empty();
@@ -224,7 +229,7 @@ public final class Scheduler {
         }
     }
 
-    /// How many of the nodes refuse a task, for each reason.
+    /// Counts the nodes that cannot accept a task, by reason.
     private static NavigableMap<NodeRejection, Integer> countRejections(PlacementRequirements need, Collection<Node> nodes, View view) {
         NavigableMap<NodeRejection, Integer> counts = new TreeMap<>();
         for (Node node : nodes) {

@@ -19,10 +19,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// Chooses nodes for the tasks of a revision: spreads the tasks evenly over the values of the preferred labels,
-/// then uses the order of [Candidate#BEST_FIRST].
+/// Implements the spread strategy for a revision's tasks: distributes the tasks evenly over the values of the
+/// placement preference labels, and then follows the order of [Candidate#BEST_FIRST].
 final class Spread {
-    /// All nodes with the same value of a label, or the nodes themselves below the last preference.
+    /// A subtree of the spread tree: all nodes with the same value of a preference label. Below the last
+    /// preference, a branch holds the candidate nodes.
     private static final class Branch {
         private final NavigableMap<String, Branch> children = new TreeMap<>();
         private final CandidateQueue nodes;
@@ -38,13 +39,17 @@ final class Spread {
     private final Map<Id<Node>, Integer> failures;
     private final List<String> labels;
     private final Branch root;
-    /// The last resort, so that a condition of all nodes stops no service.
+    /// The nodes with a health problem. These nodes are a last resort, so that a problem on all nodes stops no
+    /// service.
     private final CandidateQueue impaired;
-    /// The nodes that will probably reject the task. They come after all others.
+    /// The nodes with unmet host requirements, which will probably reject the task. Computed lazily, and used
+    /// after all other nodes.
     private Optional<CandidateQueue> withUnmetRequirements = Optional.empty();
     private final NodeSuitability suitability;
 
-    /// @param failures the failures of the revision by node, where there are enough to count
+    /// Builds the spread tree from the current node loads.
+    ///
+    /// @param failures the revision's recent failures, for the nodes with enough failures to count
     Spread(PlacementRequirements need, View view, Map<Id<Node>, Integer> failures) {
         this.need = need;
         this.view = view;
@@ -83,7 +88,7 @@ final class Spread {
         return new Candidate(node, load, failures.getOrDefault(node.id(), 0), replicas);
     }
 
-    /// The suitable nodes with so many tasks of the service, best first.
+    /// Returns the suitable nodes that run exactly `replicas` tasks of the service, best first.
     private Stream<Candidate> candidatesWithReplicaCount(int replicas, Map<Id<Node>, Integer> shares, Set<Id<Node>> excluded) {
         return view.loads().ranking().stream()
                 .filter(load -> shares.getOrDefault(load.node(), 0) == replicas && !excluded.contains(load.node()))
@@ -99,7 +104,8 @@ final class Spread {
                 .toList();
     }
 
-    /// Tasks on unsuitable nodes count for the balance, but these nodes are never chosen.
+    /// Adds a node to the spread tree. The tasks on an unsuitable node count for the balance, but such a node is
+    /// never chosen.
     private void add(Node node, int replicas) {
         Branch branch = root;
         branch.replicas += replicas;
@@ -127,7 +133,7 @@ final class Spread {
                 : "";
     }
 
-    /// Assigns a task to the best node, and returns the node.
+    /// Chooses the best node for one task, and counts the task on that node. Returns empty if no node has room.
     Optional<Candidate> placeTask() {
         return placeInBranch(root).or(impaired::placeTask).or(this::placeDespiteUnmetRequirements);
     }

@@ -15,23 +15,27 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/// Chooses nodes for volumes, with regard to all services that must run where they are.
+/// Chooses target nodes for pinned volumes, considering all services that must run on the same node as the
+/// volumes.
 public final class VolumeDestinations {
     private VolumeDestinations() {}
 
-    /// Why the group's services cannot run on a node; empty if they can.
+    /// Returns an error message with a remedy if the services of a volume group cannot run on the node; otherwise
+    /// empty.
     public static Optional<String> validateTarget(VolumeClaims.Group group, Node node, View view) {
         String remedy =
                 Filters.acceptsTasks(node) ? ": choose another node, or change the service" : ": choose another node";
         return obstacle(group, node, view).map(reason -> reason + remedy);
     }
 
-    /// The same without advice.
+    /// Returns why the services of a volume group cannot run on the node, without a remedy; empty if the node is
+    /// suitable.
     public static Optional<String> obstacle(VolumeClaims.Group group, Node node, View view) {
         return schedulingObstacle(group, node, view).or(() -> hostObstacle(group, node, view));
     }
 
-    /// Returns what the host of a node lacks that would otherwise suit the group, and has none of its volumes.
+    /// Describes an unmet host requirement on a node that would otherwise suit the volume group, and owns none of
+    /// the group's volumes.
     public static Optional<String> hostObstacleElsewhere(VolumeClaims.Group group, View view) {
         List<Volume> volumes = group.volumes(view);
         return view.nodes().all().stream()
@@ -41,7 +45,8 @@ public final class VolumeDestinations {
                 .findFirst();
     }
 
-    /// Says what a node has not checked yet for the group's services, as just after the start of its daemon.
+    /// Describes a host requirement of the group's services that the node has not checked yet, as just after a
+    /// daemon start. Returns empty if no check is pending.
     public static Optional<String> pendingCheck(VolumeClaims.Group group, Node node, View view) {
         return group.services().stream()
                 .flatMap(service -> NodeSuitability.forService(service, view).pendingCheck(node).stream())
@@ -49,7 +54,8 @@ public final class VolumeDestinations {
                 .map(requirement -> "%s has not checked %s yet".formatted(node.hostname(), requirement));
     }
 
-    /// Returns what a node's host lacks for the group's services, such as a bind source.
+    /// Describes a host requirement of the group's services that the node does not meet, such as a missing bind
+    /// mount source.
     public static Optional<String> hostObstacle(VolumeClaims.Group group, Node node, View view) {
         return group.services().stream()
                 .flatMap(
@@ -64,6 +70,7 @@ public final class VolumeDestinations {
         return "service %s cannot run on %s, which %s".formatted(service.spec().name(), node.hostname(), clause);
     }
 
+    /// Returns why the scheduler could not place one task of each of the group's services on the node.
     private static Optional<String> schedulingObstacle(VolumeClaims.Group group, Node node, View view) {
         if (!Filters.acceptsTasks(node)) {
             return Optional.of("node %s %s".formatted(node.hostname(), NodeSuitability.unavailabilityClause(node)));
@@ -84,24 +91,26 @@ public final class VolumeDestinations {
         return Optional.empty();
     }
 
-    /// The best node for a group: one that has some of its volumes, otherwise one that has few other [Members],
-    /// receives few volumes and runs few tasks.
+    /// Returns the best node for a volume group. Prefers a node that owns some of the volumes, then a node with
+    /// few other [Members], few incoming volumes and few tasks.
     ///
-    /// @param avoided the id of a node to choose only if there is no other
-    /// @return empty if no node suits all its services
+    /// @param avoided the ID of a node to choose only as a last resort
+    /// @return empty if no node suits all services of the group
     public static Optional<Node> forGroup(VolumeClaims.Group group, String avoided, View view) {
         return chooseAmong(view.nodes().all(), group, avoided, view);
     }
 
-    /// Returns the best node for a move that the leader starts by itself, among the [CopyNodes].
+    /// Returns the best target node for a volume move that the leader starts automatically, among the nodes that
+    /// [CopyNodes] allows.
     public static Optional<Node> forEvacuation(VolumeClaims.Group group, String avoided, View view) {
         CopyNodes allowed = CopyNodes.of(group.volumes(view), view);
         return chooseAmong(view.nodes().all().stream().filter(allowed::allows).toList(), group, avoided, view);
     }
 
-    /// The best node for a group's standby: one that has few volumes and standbys, and runs few tasks.
+    /// Returns the best node for a volume group's standby (replica). Prefers a node with few volumes and standbys,
+    /// and few tasks.
     ///
-    /// @return empty if no admitted node suits all its services
+    /// @return empty if no node that `isAdmitted` accepts suits all services of the group
     public static Optional<Node> forStandby(VolumeClaims.Group group, Predicate<Id<Node>> isAdmitted, View view) {
         Map<Id<Node>, Integer> members = countMembersByNode(group, view);
         return view.nodes().all().stream()

@@ -1,6 +1,6 @@
-/// Chooses a node for each task, or gives the reason why none is suitable. Start at [Scheduler].
+/// Assigns a node to each task, or explains why no node is suitable. Start at [Scheduler].
 ///
-/// **Invariant:** the same tasks and nodes always give the same choice.
+/// **Invariant:** the same tasks and nodes always lead to the same choice.
 @NullMarked
 package io.panal.core.manager.scheduler;
 

@@ -11,11 +11,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// The services to examine: those affected by a change, and those that asked for a certain time.
+/// The leader's work queue of services to reconcile: services affected by a change, and services with a due timer.
 ///
-/// Usually only the slots with changes since the last examination are examined, including the changes of the last turn
-/// itself. A service may have a hundred thousand slots.
+/// Normally only the slots that have changed since the last reconciliation are examined, including changes by the
+/// last turn, because a service may have 100,000 slots.
 public final class Agenda {
+    /// A timer that queues a service for reconciliation.
     private record Alarm(Instant at, Id<Service> service) implements Comparable<Alarm> {
         @Override
         public int compareTo(Alarm other) {
@@ -24,21 +25,21 @@ public final class Agenda {
         }
     }
 
-    /// The part of a service to examine.
+    /// The slots of a service that the next reconciliation must examine.
     ///
     /// @param whole whether to examine all slots; `slots` and `nodes` are then ignored
-    /// @param nodes the slots of a global service
+    /// @param nodes the nodes that identify the slots of a global service
     public record Scope(Id<Service> service, boolean whole, NavigableSet<Integer> slots, NavigableSet<Id<Node>> nodes) {
         Scope(Id<Service> service, boolean whole) {
             this(service, whole, new TreeSet<>(), new TreeSet<>());
         }
 
-        /// Changes this to the whole service.
+        /// Returns a new scope that covers the whole service.
         public Scope withAllSlots() {
             return new Scope(service, true);
         }
 
-        /// Includes a task's slot.
+        /// Adds a task's slot to this scope.
         public void add(Task task) {
             if (task.isGlobal()) {
                 task.nodeId().ifPresent(nodes::add);
@@ -56,45 +57,47 @@ public final class Agenda {
     private final DeferredWork<Id<Service>> examinations = new DeferredWork<>();
     private final DeferredWork<Id<Service>> placements = new DeferredWork<>();
 
-    /// Returns the deployers' services that wait for their examination.
+    /// Returns the CPU-throttled queue of deployers' services that await reconciliation.
     public DeferredWork<Id<Service>> examinations() {
         return examinations;
     }
 
-    /// Returns the deployers' services whose tasks wait for the scheduler.
+    /// Returns the CPU-throttled queue of deployers' services whose tasks await scheduling.
     public DeferredWork<Id<Service>> placements() {
         return placements;
     }
 
-    /// Returns when the next slice of either is due; [Instant#MAX] if none waits.
+    /// Returns when deferred reconciliation or scheduling for deployers is next due; [Instant#MAX] if both queues
+    /// are empty.
     public Instant deployerWorkAt() {
         return examinations.wakeAt().isBefore(placements.wakeAt()) ? examinations.wakeAt() : placements.wakeAt();
     }
 
-    /// Examines the whole service in this turn.
+    /// Queues all slots of a service for reconciliation in the current turn.
     public void wake(Id<Service> service) {
         markDirty(service);
         dueServices.add(service);
     }
 
-    /// Examines a task's slot in this turn.
+    /// Queues a task's slot for reconciliation in the current turn.
     public void wake(Task task) {
         markDirty(task);
         dueServices.add(task.serviceId());
     }
 
-    /// Examines in this turn what a global service has, or should have, on a node.
+    /// Queues a global service's slot on one node for reconciliation in the current turn, whether or not the slot
+    /// has a task.
     public void wake(Id<Service> service, Id<Node> node) {
         scopeOf(service).nodes().add(node);
         dueServices.add(service);
     }
 
-    /// Includes the whole service when it is examined the next time.
+    /// Includes all slots in the service's next reconciliation, without triggering a reconciliation.
     public void markDirty(Id<Service> service) {
         scopes.put(service, new Scope(service, true));
     }
 
-    /// Includes a task's slot when its service is examined the next time.
+    /// Includes a task's slot in the service's next reconciliation, without triggering a reconciliation.
     public void markDirty(Task task) {
         Scope scope = scopeOf(task.serviceId());
         if (!scope.whole()) {
@@ -102,7 +105,7 @@ public final class Agenda {
         }
     }
 
-    /// Includes these slots when their service is examined the next time.
+    /// Includes the scope's slots in the service's next reconciliation, without triggering a reconciliation.
     public void markDirty(Scope scope) {
         if (scope.whole()) {
             markDirty(scope.service());
@@ -115,7 +118,7 @@ public final class Agenda {
         return scopes.computeIfAbsent(service, id -> new Scope(id, false));
     }
 
-    /// Examines a service at a certain time. Of several times, the earliest counts.
+    /// Sets a timer to reconcile a service. Each service keeps only the earliest timer.
     public void recheckAt(Id<Service> service, Instant at) {
         Instant scheduled = alarmTimes.get(service);
         if (scheduled != null && !scheduled.isAfter(at)) {
@@ -128,7 +131,7 @@ public final class Agenda {
         alarms.add(new Alarm(at, service));
     }
 
-    /// Wakes the services whose time has come.
+    /// Queues the services whose timers have expired at `now`.
     public void advanceTo(Instant now) {
         while (!alarms.isEmpty() && !alarms.first().at().isAfter(now)) {
             Alarm due = alarms.removeFirst();
@@ -137,19 +140,22 @@ public final class Agenda {
         }
     }
 
+    /// Returns true if no service is queued for immediate reconciliation. Timers and deferred work do not count.
     public boolean isIdle() {
         return dueServices.isEmpty();
     }
 
+    /// Dequeues the next due service, and returns the slots to examine; empty if no service is due.
     public Optional<Scope> next() {
         return Optional.ofNullable(dueServices.pollFirst()).map(this::take);
     }
 
-    /// Removes and returns what was noted for a service's next examination.
+    /// Removes and returns the slots that are marked for a service's next reconciliation.
     public Scope take(Id<Service> service) {
         return Optional.ofNullable(scopes.remove(service)).orElseGet(() -> new Scope(service, false));
     }
 
+    /// Returns when the earliest timer expires; empty if no timer is set.
     public Optional<Instant> wakeAt() {
         return alarms.isEmpty() ? Optional.empty() : Optional.of(alarms.first().at());
     }

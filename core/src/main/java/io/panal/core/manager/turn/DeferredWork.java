@@ -13,35 +13,36 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/// The deployers' work that waits for a step's [TimeSlice].
+/// Queues the leader's work for deployers (non-admin users) until a step has a CPU [TimeSlice] for the work.
 ///
-/// Each stack has a token bucket of CPU time, and the stack with the most credit comes first. So the backlog of one
-/// stack delays the work of a modest stack by about one piece.
+/// Each stack has a token bucket of CPU time, and the stack with the most credit comes first. The backlog of one
+/// stack therefore delays a lightly loaded stack by about one work item.
 ///
-/// @param <T> names a piece of work, such as a service to examine
+/// @param <T> the identifier of a work item, such as a service to reconcile
 public final class DeferredWork<T> {
-    /// Over time, a stack gets one part in so many of the leader's time for this step.
+    /// Limits a stack's long-term CPU time in this step to the leader's time divided by this number.
     private static final int STACK_CPU_SHARE_DIVISOR = 40;
-    /// A stack that has been idle starts with the credit of this period.
+    /// The capacity of a token bucket: an idle stack starts with the credit earned in this period.
     private static final Duration BURST = Duration.ofSeconds(8);
 
+    /// Limits how long the CPU cost of one work item delays the same stack's next item.
     private static final Duration DELAY_MAX = Duration.ofSeconds(2);
 
     private final Map<String, LinkedHashSet<T>> byStack = new LinkedHashMap<>();
     private final Map<T, String> stackByItem = new LinkedHashMap<>();
-    /// The time from which each stack has credit again.
+    /// The time from which each stack has CPU credit again.
     private final Map<String, Instant> creditAt = new LinkedHashMap<>();
 
     private final SlicePacer pacer = new SlicePacer();
 
-    /// Adds a piece of work, unless it is waiting already.
+    /// Queues a work item for a stack, unless the item is already queued.
     public void add(String stack, T item) {
         if (stackByItem.putIfAbsent(item, stack) == null) {
             byStack.computeIfAbsent(stack, _ -> new LinkedHashSet<>()).add(item);
         }
     }
 
-    /// Removes a piece that the caller does at once, and returns whether it was waiting.
+    /// Removes a work item that the caller handles at once, and returns true if the item was queued.
     public boolean remove(T item) {
         String stack = stackByItem.remove(item);
         if (stack == null) {
@@ -55,15 +56,17 @@ public final class DeferredWork<T> {
         return true;
     }
 
+    /// Returns true if the work item is queued for any stack.
     public boolean contains(T item) {
         return stackByItem.containsKey(item);
     }
 
+    /// Returns true if no stack has queued work.
     public boolean isEmpty() {
         return stackByItem.isEmpty();
     }
 
-    /// Returns when the next piece is due; [Instant#MAX] if none waits.
+    /// Returns when the next work item may run; [Instant#MAX] if the queue is empty.
     public Instant wakeAt() {
         return isEmpty()
                 ? Instant.MAX
@@ -73,7 +76,8 @@ public final class DeferredWork<T> {
                         .orElseThrow());
     }
 
-    /// Does the work that is due for one slice, unless the turn should end soon.
+    /// Passes due work items to `work` for one CPU time slice, and charges each item's stack. Does nothing if the
+    /// turn should end soon.
     public void run(Turn turn, Consumer<T> work) {
         Instant now = turn.now();
         if (wakeAt().isAfter(now) || pacer.yieldsTo(turn)) {
@@ -96,7 +100,7 @@ public final class DeferredWork<T> {
         return creditAt.getOrDefault(stack, Instant.EPOCH);
     }
 
-    /// Returns the stack with the most credit, if any has some.
+    /// Returns the queued stack with the most CPU credit; empty if no such stack has credit.
     private Optional<String> findNextStack(Instant now) {
         return byStack.keySet().stream()
                 .min(Comparator.comparing(this::creditAt))

@@ -2,18 +2,22 @@ package io.panal.core.manager.turn;
 
 import io.panal.core.model.Id;
 
-/// Generates new ids: 25 characters of base 36, like Docker's. The same seed gives the same ids.
+/// Generates pseudorandom object IDs of 25 base-36 characters, like Docker's IDs. The same seed gives the same
+/// sequence.
 public final class IdGenerator {
     private static final int LENGTH = 25;
     private static final String DIGITS = "0123456789abcdefghijklmnopqrstuvwxyz";
+    /// The state increment of the SplitMix64 generator.
     private static final long GOLDEN_GAMMA = 0x9E3779B97F4A7C15L;
 
     private long state;
 
+    /// Creates a generator whose sequence of IDs depends only on `seed`.
     public IdGenerator(long seed) {
         this.state = seed;
     }
 
+    /// Returns a new pseudorandom ID of 25 base-36 characters.
     public <T> Id<T> next() {
         StringBuilder name = new StringBuilder(LENGTH);
         while (name.length() < LENGTH) {
@@ -27,7 +31,7 @@ public final class IdGenerator {
         return new Id<>(name.toString());
     }
 
-    /// SplitMix64 (Steele, Lea, Flood 2014).
+    /// Returns the next 64 pseudorandom bits, using SplitMix64 (Steele, Lea, Flood 2014).
     private long nextLong() {
         state += GOLDEN_GAMMA;
         long z = state;

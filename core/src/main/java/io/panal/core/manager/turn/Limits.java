@@ -2,32 +2,34 @@ package io.panal.core.manager.turn;
 
 import java.time.Duration;
 
-/// All limits of the manager.
+/// The size limits, timeouts and periods of the manager.
 ///
-/// @param batchChanges objects that one turn may change before it leaves the rest to the next turn; an object has
-///     about 700 bytes, and an entry of the log at most 1.5 MiB
-/// @param proposalRetryDelay after a batch that may not be committed, the time before the leader tries the log
-///     again
-/// @param tasksOfService the most replicas or completions of a service
-/// @param waitingRequests commands that may wait for a turn; more are refused
-/// @param waitingReports reports that may wait for a turn; if there are more, the session with the most reports
-///     ends, and its node reports everything again later
-/// @param beatsMissed heartbeat periods after which a silent node counts as down
-/// @param kernelTimeout time after which a host whose kernel does not answer counts as dead, and its node as down
-/// @param orphanedAfter time after which a node that is down is not expected to return
-/// @param oldTaskWait how long a replacement waits for its predecessor to end, in addition to the predecessor's
-///     grace period
-/// @param failureWindow the period in which a task's failures count against its node
-/// @param failuresTolerated failures of a service on a node in this period before other nodes are preferred
-/// @param restartsRemembered restarts remembered for each slot; policies cannot allow more attempts than this
-/// @param sweepInterval how often every service is examined even if nothing has happened
-/// @param sweepTasks tasks that one turn examines for this reason
-/// @param drainGrace how long a stopped task continues after all nodes have acknowledged that they send it no new
+/// @param batchChanges the number of objects that one turn may change before leaving the rest to the next turn; an
+///     object has about 700 bytes, and a Raft log entry at most 1.5 MiB
+/// @param proposalRetryDelay the delay before the leader proposes again after a batch with unknown outcome
+/// @param tasksOfService the maximum replicas or completions of a service
+/// @param waitingRequests the maximum number of queued commands; further commands are rejected
+/// @param waitingReports the maximum number of queued reports; beyond that, the session with the most reports
+///     ends, and the node reports everything again later
+/// @param beatsMissed the number of missed heartbeats after which a node counts as down
+/// @param kernelTimeout the time after which a host with an unresponsive kernel counts as dead, and the node as
+///     down
+/// @param orphanedAfter the time after which a node that is down is not expected to return
+/// @param oldTaskWait the time that a replacement waits for the predecessor to end, in addition to the
+///     predecessor's grace period
+/// @param failureWindow the period in which task failures count against a node
+/// @param failuresTolerated the number of a service's failures on a node, within that period, at which other nodes
+///     are preferred
+/// @param restartsRemembered the number of restarts recorded per slot, which caps the attempts of a restart policy
+/// @param sweepInterval the interval at which every service is reconciled even without a change
+/// @param sweepTasks the number of tasks that one turn examines for the sweep
+/// @param drainGrace the time that a stopping task keeps running after all nodes have acknowledged sending no new
 ///     connections, so that connections in transit arrive
-/// @param drainTimeout how long it continues at most if a node does not acknowledge; enough for a daemon to
-///     restart on a busy host, and as long as it takes until a silent node counts as down
-/// @param orderSpacing time between two sets of orders for a node, so that several commits in a row cause only one
-/// @param keyPeriod how often encrypted networks change their keys
+/// @param drainTimeout the longest time that a stopping task waits for these acknowledgements; enough for a daemon
+///     restart on a busy host, and equal to the heartbeat timeout
+/// @param orderSpacing the minimum time between two order messages to a node, so that several commits in a row
+///     cause only one message
+/// @param keyPeriod the interval at which encrypted networks rotate keys
 public record Limits(
         int batchChanges,
         Duration proposalRetryDelay,
@@ -47,8 +49,8 @@ public record Limits(
         Duration drainTimeout,
         Duration orderSpacing,
         Duration keyPeriod) {
-    /// Docker's defaults where it has the same limits (swarmkit: orphaned after 24 h, failures count for 5 min, 1
-    /// min for an old task regardless of its grace period).
+    /// The default limits, with Docker's values where Docker has the same limit. In swarmkit, tasks are orphaned
+    /// after 24 h, failures count for 5 min, and an old task gets 1 min regardless of the grace period.
     public static final Limits DEFAULT = new Limits(
             1_200,
             Duration.ofMillis(200),
@@ -69,12 +71,12 @@ public record Limits(
             Duration.ofMillis(20),
             Duration.ofHours(12));
 
-    /// The same limits with another size of batches, after the log has refused a batch.
+    /// Returns a copy with another batch size limit, for example after the Raft log has rejected a batch.
     public Limits withBatchChanges(int changes) {
         return with(changes, keyPeriod);
     }
 
-    /// The same limits with another period for the keys of networks.
+    /// Returns a copy with another rotation interval for the keys of encrypted networks.
     public Limits withKeyPeriod(Duration period) {
         return with(batchChanges, period);
     }

@@ -9,9 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The decisions of one step of a turn.
+/// The state changes that one step of the leader's turn has decided on.
 ///
-/// @param askAgain when to run the step again if nothing else happens; empty if only changes matter
+/// @param askAgain the time at which to run the step again if nothing else happens; empty if only state changes
+///     matter
 public record Plan(List<Change> changes, Optional<Instant> askAgain) {
     public static final Plan NOTHING = new Plan(List.of(), Optional.empty());
 
@@ -19,9 +20,9 @@ public record Plan(List<Change> changes, Optional<Instant> askAgain) {
         changes = List.copyOf(changes);
     }
 
-    /// Collects the changes of a plan.
+    /// Collects the changes of a [Plan], within the remaining capacity of the turn's batch.
     ///
-    /// If the turn has no room for more changes, the step must stop, and continues in the next turn.
+    /// When the batch is full, the step must stop, and continues in the next turn.
     public static final class Builder {
         private final int changesMax;
         private final Instant now;
@@ -34,7 +35,8 @@ public record Plan(List<Change> changes, Optional<Instant> askAgain) {
             this.now = now;
         }
 
-        /// Whether the turn has room for more changes. If not, the step runs again in the next turn.
+        /// Returns true if the turn's batch has room for more changes. Otherwise also schedules the step to
+        /// run again in the next turn.
         public boolean hasRoom() {
             if (changes.size() >= changesMax) {
                 recheckAt(now);
@@ -43,15 +45,17 @@ public record Plan(List<Change> changes, Optional<Instant> askAgain) {
             return true;
         }
 
+        /// Plans creating or replacing an object in the cluster state. Does not check [#hasRoom].
         public void put(Stored<?> object) {
             changes.add(new Change.Put(object));
         }
 
+        /// Plans deleting an object from the cluster state. Does not check [#hasRoom].
         public <T extends Stored<T>> void delete(Kind<T> kind, Id<T> id) {
             changes.add(new Change.Delete(kind.name(), id.value()));
         }
 
-        /// Of several times, the earliest counts.
+        /// Requests that the step runs again at a given time. The earliest requested time wins.
         public void recheckAt(Instant when) {
             recheckCount++;
             if (askAgain.filter(known -> !known.isAfter(when)).isEmpty()) {
@@ -59,11 +63,13 @@ public record Plan(List<Change> changes, Optional<Instant> askAgain) {
             }
         }
 
-        /// How often [#recheckAt] was called.
+        /// Returns how often [#recheckAt] was called, so that a caller can detect which part of a step has
+        /// requested a recheck.
         public int recheckCount() {
             return recheckCount;
         }
 
+        /// Returns an immutable plan with the collected changes and the earliest recheck time.
         public Plan build() {
             return new Plan(changes, askAgain);
         }

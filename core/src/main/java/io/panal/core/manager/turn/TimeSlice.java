@@ -2,12 +2,14 @@ package io.panal.core.manager.turn;
 
 import java.time.Duration;
 
-/// The CPU time that one step of a turn may spend on the work of deployers. The step defers the rest.
+/// The CPU time that one step of a turn may spend on work for deployers (non-admin users). The step defers the
+/// remaining work.
 ///
-/// A slice ends between two pieces of work. The limits of a stack keep each piece short.
+/// A slice ends only between two work items. The size limits of a stack keep each item short.
 public final class TimeSlice {
+    /// The CPU time after which a slice is used up.
     public static final Duration LENGTH = Duration.ofMillis(5);
-    /// No slice begins after those of the same turn have taken so long.
+    /// The total CPU time of a turn's slices after which no further slice begins.
     public static final Duration TURN_MAX = Duration.ofMillis(50);
 
     private final CpuClock clock;
@@ -21,11 +23,12 @@ public final class TimeSlice {
         return spent;
     }
 
+    /// Returns true if the slice's CPU time is used up.
     public boolean isOver() {
         return spent.compareTo(LENGTH) >= 0;
     }
 
-    /// Runs a piece of work in this slice, and returns the CPU time that it took.
+    /// Runs a work item, charges the CPU time to this slice, and returns that CPU time.
     public Duration run(Runnable work) {
         Duration cost = clock.measure(work);
         spent = spent.plus(cost);

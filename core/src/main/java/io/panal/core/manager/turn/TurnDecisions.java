@@ -9,8 +9,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Collects the decisions of a turn, and adds up the replacements of each service by their reason.
+/// Collects the leader's decisions in one turn, and merges the task replacements of each service by reason.
 final class TurnDecisions {
+    /// The service and reason by which task replacements are merged.
     private record Key(Id<Service> service, ReplacementReason reason) {}
 
     private final Map<Key, Decision.Replacement> replacements = new LinkedHashMap<>();

@@ -1,7 +1,7 @@
-/// What all steps of a turn share: the draft of the next state, the time, new ids, and the list of services to
-/// examine. Start at [Turn].
+/// Provides the context that all steps of a turn (one pass of the leader's reconciliation loop) share: the draft
+/// of the next state, the time, new IDs, and the queue of services to reconcile. Start at [Turn].
 ///
-/// **Invariant:** this package makes no decisions about services or nodes. Nothing in it survives the leader's
+/// **Invariant:** this package makes no decisions about services or nodes, and holds no state beyond the leader's
 /// term.
 @NullMarked
 package io.panal.core.manager.turn;

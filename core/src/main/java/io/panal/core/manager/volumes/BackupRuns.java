@@ -21,12 +21,13 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/// Starts backups and their checks, and ends those that the owner cannot finish.
+/// Starts volume backups and backup checks, and aborts the runs that the volume's owner node cannot finish.
 ///
-/// One that falls due while the volume moves or its node is down is made up for, once. A scheduled backup that has
-/// failed is tried again.
+/// A run that falls due while the volume is moving or the node is down is caught up later, once. A failed
+/// scheduled backup is retried.
 public final class BackupRuns {
-    /// As for jobs: if the clock is set back by more than this, it was wrong, and the new time counts.
+    /// The threshold for treating a backward clock jump as a correction, as for scheduled jobs. After a larger
+    /// jump, the clock was wrong, and the new time counts.
     private static final Duration CLOCK_CORRECTION = Duration.ofHours(3);
 
     private static final Duration RETRY_DELAY_MIN = Duration.ofSeconds(20);
@@ -34,16 +35,23 @@ public final class BackupRuns {
 
     private BackupRuns() {}
 
-    /// @param repository the secret's name; if empty, that in each volume's labels
-    /// @param check empty for a backup; else its command, or an empty text for that in the labels
+    /// A request to start a backup or a backup check.
+    ///
+    /// @param repository the name of the repository's secret; if empty, the secret in each volume's labels
+    /// @param check the check command, where an empty string selects the command in the labels; absent for a
+    ///     backup
     public record RunRequest(String id, String repository, Optional<String> check, boolean acceptsSize) {}
 
-    /// @param secretName the secret's name; if empty, that in the volume's labels
+    /// Returns the secret that defines the backup repository for a volume.
+    ///
+    /// @param secretName the secret's name; if empty, the name in the volume's labels
     public static Optional<Secret> findRepository(String secretName, Volume volume, View view) {
         return view.repositoryNamed(secretName.isEmpty() ? VolumeSettings.of(volume).repository() : secretName, volume.labels());
     }
 
-    /// Why [#findRepository] has found none.
+    /// Returns the error message for a volume for which [#findRepository] has found no secret.
+    ///
+    /// @param option the CLI flag to suggest, such as `--to`
     public static String missingRepositoryMessage(String secretName, Volume volume, String option) {
         String name = secretName.isEmpty() ? VolumeSettings.of(volume).repository() : secretName;
         return name.isEmpty()
@@ -52,18 +60,21 @@ public final class BackupRuns {
                 : missingRepositoryMessage(name);
     }
 
+    /// Returns the error message for a repository secret that does not exist or belongs to a deployer.
     public static String missingRepositoryMessage(String secret) {
         return "secret %1$s, the repository for backups, does not exist, or is a deployer's: create it with `docker secret create %1$s FILE`"
                 .formatted(secret);
     }
 
-    /// Begins one run for a volume and for those that are saved together with it.
+    /// Starts one backup or check for a volume, and for the volumes that are backed up together with that volume.
     ///
-    /// @return why nothing has begun
+    /// @return the reason why nothing was started; empty on success
     public static Optional<String> begin(Volume volume, RunRequest request, Turn turn) {
         return begin(volume, volumesInRun(volume, request, turn.view()), request, turn);
     }
 
+    /// Starts one backup or check for all `volumes`. Returns the reason why nothing was started, or empty on
+    /// success.
     private static Optional<String> begin(Volume volume, List<Volume> volumes, RunRequest request, Turn turn) {
         View view = turn.view();
         Optional<Secret> secret = findRepository(request.repository(), volume, view);
@@ -97,7 +108,8 @@ public final class BackupRuns {
         return Optional.empty();
     }
 
-    /// Whether a node may get a service that its check needs. Constraints keep secrets and data from some workers.
+    /// Returns true if a node may run a partner service that a backup check needs. Placement constraints keep a
+    /// service's secrets and data off some workers.
     public static boolean mayRunPartnerOn(Id<Node> node, Service partner, View view) {
         return partner.spec().settings().value(Label.BACKUP_CHECK_ANYWHERE)
                 || view.nodes()
@@ -113,7 +125,8 @@ public final class BackupRuns {
                 .volumes(view);
     }
 
-    /// Returns the volumes of a scheduled run. A deployer's schedule does not reach those of other stacks.
+    /// Returns the volumes that a scheduled backup or check covers. A deployer's schedule excludes the volumes of
+    /// other stacks.
     private static List<Volume> volumesInScheduledRun(Volume volume, RunRequest request, View view) {
         boolean isOfDeployer = view.servicesMounting(volume.name()).stream().anyMatch(Service::isConfined);
         List<String> stacks = List.of("", Stacks.of(volume, view));
@@ -122,7 +135,8 @@ public final class BackupRuns {
                 .toList();
     }
 
-    /// The run also stands for one that is due for this volume.
+    /// Returns the volume's backup state with any due scheduled run marked as handled, because the requested run
+    /// replaces the scheduled run.
     private static Volume.Backups markScheduleHandled(Volume volume, RunRequest request, Turn turn) {
         Volume.Backups backups = volume.backups();
         VolumeSettings settings = VolumeSettings.of(volume);
@@ -136,6 +150,8 @@ public final class BackupRuns {
                 : backups;
     }
 
+    /// Returns why no backup or check of the volume can start now: the node is unreachable, or another operation
+    /// is unfinished.
     private static Optional<String> obstacle(Volume volume, View view) {
         return VolumeWaits.explainUnreachable(volume, view)
                 .or(() -> Transfers.explainNotReady(volume))
@@ -159,14 +175,16 @@ public final class BackupRuns {
                 : Optional.empty();
     }
 
-    /// Ends the current run of a volume and of its companions.
+    /// Ends the running backup or check of a volume, and of the other volumes in the same run, with `outcome`.
     public static void abort(Volume volume, Volume.Outcome outcome, Turn turn) {
         for (Volume member : AffectedVolumes.ofRun(volume, outcome.id(), turn.view()).volumes(turn.view())) {
             turn.put(member.withBackups(member.backups().withRunEnded(outcome)));
         }
     }
 
-    /// Follows the schedules of a volume, as the turn has it now.
+    /// Starts a volume's scheduled backup, retry or check if due, and aborts a run whose node is unreachable.
+    ///
+    /// @param volume the volume's latest version in the turn's draft
     static void reconcile(Volume volume, Turn turn) {
         if (volume.backups().current().isPresent()) {
             String id = volume.backups().current().get().id();
@@ -196,7 +214,8 @@ public final class BackupRuns {
         }
     }
 
-    /// A dump waits for its task, for example after a restore.
+    /// Returns true if a running task mounts the volume. A backup by dump must wait for such a task, for example
+    /// after a restore.
     private static boolean hasRunningTask(Volume volume, View view) {
         return VolumeClaims.tasksMounting(volume, view).stream()
                 .anyMatch(task -> task.status().state() == TaskState.RUNNING);
@@ -213,6 +232,8 @@ public final class BackupRuns {
         }
     }
 
+    /// Returns the time up to which a schedule counts as handled: the stored time, or the current time for a new
+    /// schedule or after a clock correction. Returns empty without a schedule.
     private static Optional<Instant> normalizeHandledUntil(Optional<Cron> schedule, Optional<Instant> handledUntil, Turn turn) {
         return schedule.map(
                 _ -> handledUntil.filter(until -> !until.isAfter(turn.wallTime().plus(CLOCK_CORRECTION)))
@@ -225,7 +246,8 @@ public final class BackupRuns {
                 .isPresent();
     }
 
-    /// Each pause is as long as the time since the scheduled attempt, so they double.
+    /// Returns true if a failed scheduled backup should be retried now. Each delay equals the time since the
+    /// scheduled attempt, which gives exponential backoff.
     private static boolean isRetryDue(Volume.Backups backups, Turn turn) {
         Optional<Volume.Outcome> failed = backups.last().filter(Volume.Outcome::isFailed);
         if (failed.isEmpty() || backups.settledUntil().isEmpty()) {

@@ -16,14 +16,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// Gives volumes back to an owner that returns after a failover, unless their standby was written to.
+/// Returns volumes to a previous owner node that recovers after a failover, unless the promoted standby has been
+/// written to.
 ///
-/// The new owner compares its files with the standby's last round: first while the tasks run, so that a service
-/// that works is never stopped, and again after their stop. The first difference makes the failover final.
+/// The new owner compares the files with the last replication round twice: while the tasks run, so that a working
+/// service is never stopped, and again after the tasks have stopped. Any difference makes the failover final.
 final class Failbacks {
     private Failbacks() {}
 
-    /// Starts the comparison when the previous owner has offered its copies of all volumes of a failover.
+    /// Starts the file comparison for a failback once the previous owner has offered copies of all volumes of the
+    /// failover. Abandons a failback that has become impossible.
     static void reconcile(Volume volume, Turn turn) {
         Optional<Standbys.Failback> failback = volume.standbys().failback();
         if (failback.isEmpty()) {
@@ -47,7 +49,7 @@ final class Failbacks {
         }
     }
 
-    /// Returns all volumes that have failed over together with this one.
+    /// Returns all volumes of the same failover as `volume`, including `volume`.
     private static List<Volume> findCompanions(Volume volume, View view) {
         return view.volumesOn(volume.owner().orElseThrow()).stream()
                 .filter(other -> other.home().arrival().equals(volume.home().arrival()))
@@ -58,6 +60,8 @@ final class Failbacks {
         return volume.standbys().failback().filter(Standbys.Failback::isOffered).isPresent();
     }
 
+    /// Starts a failback to a suitable previous owner, makes the failover final if the service runs well and
+    /// nothing can be regained, or fails over again if the new owner is down.
     private static void decideFailback(List<Volume> volumes, Node previous, Turn turn) {
         View view = turn.view();
         Volume first = volumes.getFirst();
@@ -79,7 +83,8 @@ final class Failbacks {
         }
     }
 
-    /// Uses the previous owner as the standby of a new owner that was lost before it had one.
+    /// Fails over to the previous owner's copy if the new owner was lost before getting a standby, and the data
+    /// loss is within the accepted limit.
     private static void failOverAgain(StandbyGroup group, Volume.Transfer transfer, Turn turn) {
         View view = turn.view();
         Optional<Standby.Failover> failover = group.origin().standbys().takeover();
@@ -112,7 +117,8 @@ final class Failbacks {
         }
     }
 
-    /// Takes the failback of these volumes to its next phase, or ends it.
+    /// Advances a running failback to the next phase, or aborts the failback if a node is down or no longer
+    /// suitable.
     static void advance(List<Volume> volumes, Turn turn) {
         View view = turn.view();
         Volume first = volumes.getFirst();
@@ -148,6 +154,7 @@ final class Failbacks {
         }
     }
 
+    /// Makes the previous owner the volumes' owner again, and records the decision.
     private static void commit(List<Volume> volumes, Volume.Transfer transfer, Turn turn) {
         Node target = turn.view().nodes().require(transfer.target());
         for (Volume volume : volumes) {
@@ -157,6 +164,9 @@ final class Failbacks {
         }
     }
 
+    /// Ends the failback attempt of these volumes.
+    ///
+    /// @param next the failback to keep pending; empty makes the failover final
     private static void end(List<Volume> volumes, Optional<Standbys.Failback> next, Turn turn) {
         for (Volume volume : volumes) {
             if (!volume.withFailbackEnded(next).equals(volume)) {

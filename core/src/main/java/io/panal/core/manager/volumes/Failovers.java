@@ -25,25 +25,30 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
-/// Decides when a standby becomes the volume. The table in `docs/reference/standby.md` lists the cases.
+/// Decides when a volume fails over to the standby (the replica on another node), and performs the failover. The
+/// table in `docs/reference/standby.md` lists the cases.
 public final class Failovers {
-    /// Servers that got their power back together differ by about this much in their boot times.
+    /// The delay before a failover after a cluster-wide power failure. Servers that regain power together differ
+    /// by about this much in boot time.
     private static final Duration BLACKOUT_GRACE = Duration.ofMinutes(1);
 
-    /// A snapshot freezes a disk for less time, and a burst of load passes sooner.
+    /// The time for which a stalled disk or an impaired node is tolerated before volumes move. A disk freeze for a
+    /// snapshot, or a load spike, is shorter.
     private static final Duration IMPAIRMENT_GRACE = Duration.ofSeconds(30);
 
-    /// A new leader may find a node down this much later than its lease has ended.
+    /// The longest expected delay between the expiry of a node's leases and a new leader marking the node as down.
     static final Duration DETECTION_LAG = Duration.ofSeconds(12);
 
     static final Duration HANDOVER_RETRY_DELAY = Duration.ofSeconds(10);
 
-    /// Each attempt to leave an impaired node stops services that may partly work.
+    /// The delay between attempts to move volumes off an impaired node, because each attempt stops services that
+    /// may partly work.
     private static final Duration EVACUATION_RETRY_DELAY = Duration.ofMinutes(10);
 
     private Failovers() {}
 
-    /// Why the standby could not take over if the owner were lost; empty if it could.
+    /// Returns why a failover to the standby would be impossible if the owner node were lost; empty if a failover
+    /// is possible.
     public static Optional<String> obstacle(StandbyGroup group, View view) {
         Optional<Node> node = group.standby().map(Standby::node).flatMap(view.nodes()::find);
         if (node.isEmpty()) {
@@ -55,12 +60,15 @@ public final class Failovers {
         return VolumeDestinations.obstacle(group.group(), node.get(), view);
     }
 
-    /// Why the standby would not take over by itself at a time when the owner is lost; empty if it would.
+    /// Returns why the volume would not fail over automatically if the owner node were lost at `now`; empty if
+    /// nothing prevents the failover.
     public static Optional<String> obstacleToAuto(Volume volume, View view, Instant now) {
         Optional<StandbyGroup> group = StandbyGroup.of(volume, view);
         return group.isEmpty() ? Optional.of("it has no standby") : obstacleToAuto(group.get(), view, now);
     }
 
+    /// Returns why the group would not fail over automatically, such as a missing label, an unfenced writer or too
+    /// much data loss; empty if nothing prevents the failover.
     public static Optional<String> obstacleToAuto(StandbyGroup group, View view, Instant now) {
         if (!group.isAutomatic()) {
             return Optional.of("it lacks the label %s=auto".formatted(Label.VOLUME_FAILOVER));
@@ -75,15 +83,19 @@ public final class Failovers {
                 .or(() -> explainExcessiveLoss(group, now));
     }
 
-    /// The service would lose rows, and then not even start when its node returns. A user may still take over,
-    /// because no round brings the news that the image has arrived.
+    /// Returns the error if the standby's node could not pull the services' images.
+    ///
+    /// After a failover, the service would lose data, and not even start when the previous node returns. A user
+    /// may still force a failover, because without replication rounds the leader never learns that the image has
+    /// arrived.
     private static Optional<String> findImagePullFailure(StandbyGroup group) {
         return group.copy()
                 .flatMap(Standby.Copy::imagePullFailure)
                 .map(notice -> notice.replace("`", ""));
     }
 
-    /// Names a writer that would go on if its node were only cut off.
+    /// Describes a service that writes to the volumes without a fence, and so would keep writing on a node that is
+    /// merely partitioned.
     public static Optional<String> findUnfencedWriter(StandbyGroup group, View view) {
         return group.writers(view).stream()
                 .filter(task -> !task.isLeased())
@@ -105,11 +117,14 @@ public final class Failovers {
                         Durations.format(group.acceptedLoss().toNanos())));
     }
 
+    /// Returns true if the volumes' owner node has announced a stop and is within the grace period, which suspends
+    /// automatic failover.
     public static boolean isOwnerInPlannedStop(StandbyGroup group, View view) {
         return view.nodes().find(group.owner()).filter(Node::isInPlannedStop).isPresent();
     }
 
-    /// Returns whether the standby could take over without a loss if the owner sent a last round.
+    /// Returns true if the standby could become the owner without data loss, provided that the owner sends a final
+    /// replication round.
     static boolean canHandOver(StandbyGroup group, View view) {
         return obstacle(group, view).or(() -> findImagePullFailure(group)).isEmpty()
                 && VolumeDestinations.pendingCheck(
@@ -123,7 +138,8 @@ public final class Failovers {
                         List.of(group.owner(), group.standby().orElseThrow().node()));
     }
 
-    /// Starts a handover or fails over, if the owner's fault calls for that now.
+    /// Starts a lossless handover, or fails over, if an outage of the owner node requires that now. Applies only
+    /// to groups with automatic failover.
     ///
     /// @return whether the volumes have changed
     static boolean reconcile(StandbyGroup group, Turn turn) {
@@ -156,6 +172,7 @@ public final class Failovers {
         return false;
     }
 
+    /// Records in the decision history why a needed failover is not happening.
     private static void recordPostponement(StandbyGroup group, Turn turn) {
         View view = turn.view();
         // While a fenced task may write, the loss grows with each turn.
@@ -169,7 +186,8 @@ public final class Failovers {
                 group.origin(), group.origin().home().hostname(), sentence)));
     }
 
-    /// Returns how long a fault must last before the standby acts, beside the grace of a planned stop.
+    /// Returns how long the owner's outage must last before a handover or failover. The grace period of a planned
+    /// stop applies separately.
     public static Duration graceOf(Standby.Outage outage) {
         return switch (outage.fault()) {
             case DOWN -> outage.followsBlackout() ? BLACKOUT_GRACE : Fences.LEASE;
@@ -193,6 +211,7 @@ public final class Failovers {
         return (hasLasted || leaseHasExpired) && !isOwnerInPlannedStop(group, turn.view());
     }
 
+    /// Returns true if a lossless handover away from an owner with a disk fault or an impairment should start now.
     private static boolean isRescueDue(StandbyGroup group, Standby.Fault fault, Turn turn) {
         View view = turn.view();
         return switch (fault) {
@@ -225,7 +244,8 @@ public final class Failovers {
                 .isPresent();
     }
 
-    /// Returns whether the leader may give up the writes that the standby lacks, once nothing else helps.
+    /// Returns true if the leader may fail over as a last resort, and lose the writes that the standby lacks. The
+    /// owner must be lost, the loss within the limit, the fenced tasks ended, and the volumes needed by a task.
     static boolean mayDiscardWrites(StandbyGroup group, Turn turn) {
         View view = turn.view();
         boolean lossIsAccepted = obstacleToAuto(group, view, turn.now()).isEmpty();
@@ -234,13 +254,13 @@ public final class Failovers {
         return group.isLost(view) && lossIsAccepted && noFencedTaskRuns && isNeededByTask(group, view);
     }
 
-    /// Returns whether a task needs the volumes. Otherwise nobody gains by a failover.
+    /// Returns true if a desired task needs the volumes. Otherwise a failover has no benefit.
     static boolean isNeededByTask(StandbyGroup group, View view) {
         // A rejected task stays desired until its backoff is over.
         return group.desiredTasks(view).anyMatch(task -> task.status().state() != TaskState.COMPLETE);
     }
 
-    /// Why a user may not let a volume's standby take over now; empty if they may.
+    /// Returns why a user may not fail the volume over to the standby now; empty if the failover is allowed.
     public static Optional<String> validateManualFailover(Volume volume, View view) {
         String name = volume.name();
         Optional<StandbyGroup> group = StandbyGroup.of(volume, view);
@@ -264,9 +284,10 @@ public final class Failovers {
                                                 name, reason, volume.home().hostname(), adviseRestore(volume, view))));
     }
 
-    /// Fails over for a user. From a disk that takes no writes, it first tries to read the last ones.
+    /// Fails over at a user's request. If the owner's disk is faulty but may be readable, first tries to replicate
+    /// the last writes.
     ///
-    /// @param requestId the id of the user's request
+    /// @param requestId the ID of the user's request
     public static void startManualFailover(StandbyGroup group, String requestId, Turn turn) {
         View view = turn.view();
         boolean mayBeReadable = group.volumes().stream()
@@ -278,9 +299,11 @@ public final class Failovers {
         }
     }
 
-    /// Makes the standby the volume.
+    /// Promotes the standby: makes the standby's node the owner of all volumes in the group, and records the
+    /// decision.
     ///
-    /// @param requestId see [Volume#failOverTo]
+    /// @param requestId the ID of the user's request, or empty for an automatic failover; see [Volume#failOverTo]
+    /// @param loss the time span of the writes that the standby lacks
     static void commit(StandbyGroup group, String requestId, Duration loss, Turn turn) {
         View view = turn.view();
         Node target = view.nodes().require(group.standby().orElseThrow().node());

@@ -14,27 +14,30 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/// Moves volumes to their standby without a loss: the tasks stop, and a last round copies what the standby lacks.
+/// Moves volumes to the standby's node without data loss: the tasks stop, and a final replication round copies the
+/// remaining changes.
 ///
-/// A drain first makes rounds while the tasks run, so that the last one is short. A rescue from a faulty node stops
-/// the tasks at once.
+/// A drain first runs catch-up rounds while the tasks are running, so that the final round is short. A rescue from
+/// a faulty node stops the tasks at once.
 final class Handovers {
-    /// Limits the rounds before the stop, and is the least number of attempts at the last round.
+    /// Limits the catch-up rounds before the tasks stop. Also the minimum number of attempts at the final round.
     private static final int ROUNDS_MAX = 3;
 
-    /// After a round that was this short, another one would hardly shorten the stop.
+    /// The duration of a catch-up round below which another round would hardly shorten the downtime.
     private static final Duration SHORT_ROUND = Duration.ofSeconds(2);
 
-    /// The last round is tried for at least this long, so that a broken connection costs no writes.
+    /// The minimum time for which the final replication round is retried, so that a broken connection loses no
+    /// writes.
     private static final Duration RETRY_PERIOD = Duration.ofSeconds(10);
 
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
     private static final Duration CATCH_UP_RETRY_DELAY = Duration.ofSeconds(6);
 
-    /// Limits each phase of a rescue, because a faulty node may never end it. A fenced task ends sooner.
+    /// Limits each phase of a rescue from a faulty node, because such a node may never finish the phase. A fenced
+    /// task ends sooner.
     private static final Duration RESCUE_TIMEOUT = Duration.ofSeconds(40);
 
-    /// The last round of a rescue gets further time to read the volumes at this rate.
+    /// The read rate used to extend the timeout of a rescue's final round according to the volumes' size.
     private static final long SLOWEST_BYTES_PER_SECOND = 20_000_000;
 
     private final StandbyGroup group;
@@ -51,9 +54,9 @@ final class Handovers {
         handover = transfer.handover().orElseThrow();
     }
 
-    /// Starts a handover of a group that has a standby.
+    /// Starts moving a group of volumes to the group's standby, which must exist.
     ///
-    /// @param id the id of the transfer
+    /// @param id the ID of the transfer
     static void begin(StandbyGroup group, String id, Handover.Cause cause, Turn turn) {
         Handover handover = Handover.start(cause, turn.now());
         Volume.Transfer transfer = Volume.Transfer.start(
@@ -66,7 +69,8 @@ final class Handovers {
         }
     }
 
-    /// Takes the handover of these volumes to its next step, or ends it.
+    /// Advances the handover of these volumes by one step. Aborts the handover if the source is down, or the
+    /// standby has changed or become unsuitable.
     static void advance(List<Volume> volumes, Turn turn) {
         View view = turn.view();
         Volume.Transfer transfer = volumes.getFirst().transfer().orElseThrow();
@@ -90,6 +94,7 @@ final class Handovers {
         }
     }
 
+    /// Runs the current phase, or turns the handover into a rescue if the owner node has become impaired.
     private void advance() {
         boolean isOwnerImpaired = turn.view().nodes().require(group.owner()).isImpaired();
         if (!handover.isRescue() && isOwnerImpaired && new VolumeDisruptions(turn).tryDisrupt(group.volumes())) {
@@ -104,6 +109,8 @@ final class Handovers {
         }
     }
 
+    /// Runs replication rounds while the tasks are running, and stops the tasks once a round was short or the
+    /// round limit is reached.
     private void catchUp() {
         if (group.isLost(turn.view())) {
             fail("its node cannot serve it");
@@ -128,6 +135,7 @@ final class Handovers {
         }
     }
 
+    /// Starts the final replication round once all tasks that use the volumes have stopped.
     private void awaitStop() {
         View view = turn.view();
         if (group.writers(view).isEmpty()
@@ -139,6 +147,8 @@ final class Handovers {
         }
     }
 
+    /// Commits the handover after a successful final round. Otherwise retries the round, or fails after the retry
+    /// limits.
     private void finish() {
         Optional<String> unreadable = findLastingReadFailure();
         if (freshCopy().isPresent()) {
@@ -156,7 +166,8 @@ final class Handovers {
         }
     }
 
-    /// Returns why the owner cannot read a volume, once the present phase has waited long enough for that.
+    /// Returns why the owner node cannot read a volume, but only after the current phase has lasted for the retry
+    /// period.
     private Optional<String> findLastingReadFailure() {
         if (!hasLasted(RETRY_PERIOD)) {
             return Optional.empty();
@@ -166,7 +177,8 @@ final class Handovers {
                 .findFirst();
     }
 
-    /// Returns the copy of the newest round, if the present phase has started that round.
+    /// Returns the standby's copy from the newest replication round, if the current phase started that round and
+    /// the round is complete.
     private Optional<Standby.Copy> freshCopy() {
         boolean isFresh = handover.rounds() > 0
                 && group.volumes().stream()
@@ -182,7 +194,8 @@ final class Handovers {
                 + standby.failure().map(failure -> ": " + failure.reason()).orElse("");
     }
 
-    /// Returns whether the phase has had this much time. A stalled leader must not cost the owner its last round.
+    /// Returns true if `period` has elapsed since both the start of the phase and the leader's last stall. A
+    /// stalled leader must not make the owner's final round time out.
     private boolean hasLasted(Duration period) {
         return !turn.adjustForClockJumps(handover.since()).plus(period).isAfter(turn.now())
                 && !turn.stallEndedAt().plus(period).isAfter(turn.now());
@@ -197,6 +210,8 @@ final class Handovers {
         store(group, next.withHandover(progress.withNextRound()), known -> known.withRoundStarted(number, turn.now()), turn);
     }
 
+    /// Makes the standby's node the owner after a successful final round, and records a move or a lossless
+    /// failover.
     private void commit() {
         Handover.Cause cause = handover.cause();
         if (cause == Handover.Cause.DISK || cause == Handover.Cause.USER) {
@@ -211,6 +226,8 @@ final class Handovers {
         }
     }
 
+    /// Ends a failed handover: fails over with data loss if a user or the volume's labels have accepted the loss,
+    /// and otherwise aborts.
     private void fail(String reason) {
         boolean discardsWrites = switch (handover.cause()) {
             case USER -> true;

@@ -8,14 +8,14 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.Optional;
 
-/// Records when the last task stopped writing to a group of volumes, from which the loss of a failover is counted.
+/// Records when the last task stopped writing to a group of volumes, for computing the data loss of a failover.
 ///
-/// The time is stored with the volumes, because ended tasks are deleted. The scheduler clears it in the turn that
-/// assigns the next task.
+/// The time is stored with the volumes, because ended tasks are deleted. The scheduler clears the time in the turn
+/// that assigns the next task.
 final class LastWrites {
     private LastWrites() {}
 
-    /// Returns the group with its present [StandbyGroup#lastWriteAt].
+    /// Returns the group with an up-to-date [StandbyGroup#lastWriteAt].
     static StandbyGroup update(StandbyGroup group, Turn turn) {
         Optional<Instant> lastWriteAt = findLastWrite(group, turn);
         return group.withVolumes(group.volumes().stream()
@@ -23,6 +23,7 @@ final class LastWrites {
                 .toList());
     }
 
+    /// Returns when the last writing task ended or lost the lease; empty while a task may still write.
     private static Optional<Instant> findLastWrite(StandbyGroup group, Turn turn) {
         View view = turn.view();
         if (group.writers(view).stream().anyMatch(task -> leaseExpiryOf(task).isEmpty())) {

@@ -8,11 +8,12 @@ import io.panal.core.store.View;
 import io.panal.core.volume.VolumeWaits;
 import java.util.Optional;
 
-/// Finds the reason of a move in the state at its end, because a transfer does not store who has begun it.
+/// Infers the reason for a volume move from the cluster state at the end of the move, because a transfer does not
+/// record the initiator.
 final class MoveDecisions {
     private MoveDecisions() {}
 
-    /// Returns the decision for a volume whose transfer is about to be committed; empty for a restore.
+    /// Returns the decision to log for a volume whose transfer is about to be committed; empty for a restore.
     static Optional<Decision> explain(Volume volume, View view) {
         return volume.transfer()
                 .filter(transfer -> transfer.backup().isEmpty())

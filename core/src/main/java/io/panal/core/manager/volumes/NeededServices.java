@@ -16,16 +16,19 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Finds the services without which those of a volume cannot show that its backup is good.
+/// Finds the other services that a volume's services depend on, and that must therefore also run in a backup
+/// check.
 ///
-/// The stock client drops `depends_on`, so a name also counts where it stands like an address.
+/// Docker's client drops `depends_on`, so a service name that appears as a network address in the settings also
+/// counts as a dependency.
 final class NeededServices {
     private static final int SERVICES_MAX = 16;
 
-    /// Of one service's settings and configs together.
+    /// Limits the text that is searched per service: the environment variables, commands and configs together.
     private static final int CHARACTERS_MAX = 1 << 16;
 
-    /// Finds `db` in `DB_HOST=db`, `//db`, `user@db` and `db:5432`, but not in `DB_NAME=db`.
+    /// Matches a name that is used as a network address: `db` in `DB_HOST=db`, `//db`, `user@db` and `db:5432`,
+    /// but not in `DB_NAME=db`.
     private static final Pattern ADDRESS = Pattern.compile(
             "(?i)(?:(?:host|hostname|server|addr|address|url|uri|endpoint)s?\\W{1,6}|@|//|-h\\s?)(?=([\\w.-]{1,100}+))|(?<![\\w.-])([\\w.-]{1,100}+)[: ]\\d");
 
@@ -37,11 +40,12 @@ final class NeededServices {
         this.view = view;
     }
 
-    /// @return each after those that it needs; only services of their stacks that they reach, and no jobs
+    /// Returns the dependencies of the services that mount a volume, with each service after the service's own
+    /// dependencies. Includes only services of the same stack on a shared network, and no jobs.
     static List<Service> of(String volume, View view) {
         var search = new NeededServices(view);
         String stack = Stacks.of(view.volumeNamed(volume).orElseThrow(), view);
-        // A deployer's check must not tell of another stack.
+        // A deployer's check must not reveal another stack.
         view.servicesMounting(volume).stream()
                 .filter(service -> stack.isEmpty() || stack.equals(Stacks.of(service, view)))
                 .limit(SERVICES_MAX)

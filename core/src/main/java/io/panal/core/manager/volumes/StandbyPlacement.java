@@ -18,14 +18,17 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// Gives each group of volumes one standby, on a node that could take over.
+/// Assigns one standby (replica) to each group of volumes, on a node that could run the group's services after a
+/// failover.
 final class StandbyPlacement {
-    /// A reboot of the standby's node is no reason to copy everything again.
+    /// The time for which a standby's node may be unsuitable before the standby moves. A reboot of that node
+    /// should not cause a new full copy.
     private static final Duration UNFIT_TIMEOUT = Duration.ofMinutes(2);
 
     private StandbyPlacement() {}
 
-    /// The group's volumes with their standby.
+    /// Returns the group's volumes with a common standby: the current standby, or a new standby if none exists or
+    /// the node has been unsuitable too long.
     static List<Volume> assignStandby(StandbyGroup stored, Turn turn, UnclaimedVolumes disks) {
         View view = turn.view();
         // While the owner is lost, a standby may be the only copy.
@@ -41,7 +44,7 @@ final class StandbyPlacement {
         return applyCommonStandby(group, stays ? current : chooseNewStandby(group, turn, disks).or(() -> current), turn);
     }
 
-    /// Retires the standbys on nodes that may no longer have a copy. These nodes then delete them.
+    /// Retires the standbys on nodes that [CopyNodes] no longer allows. These nodes then delete the copies.
     private static StandbyGroup withdrawForbidden(StandbyGroup group, View view) {
         CopyNodes allowed = CopyNodes.of(group.volumes(), view);
         if (allowed.constraints().isEmpty()) {
@@ -71,7 +74,8 @@ final class StandbyPlacement {
                         node.id(), turn.newId().value(), group.origin().name(), turn.now()));
     }
 
-    /// Returns to a previous standby if the owner was lost before the present one was whole.
+    /// Returns the volumes with a usable previous standby reinstated, if the owner was lost before the current
+    /// standby had a complete copy.
     private static Optional<List<Volume>> fallBackToPreviousStandby(StandbyGroup group, View view) {
         if (group.copy().isPresent()) {
             return Optional.empty();
@@ -92,9 +96,11 @@ final class StandbyPlacement {
         return Optional.empty();
     }
 
+    /// Returns the group's volumes with the same standby, updated with the standby node's fitness and any outage
+    /// of the owner. Retires all standbys if `common` is empty.
     private static List<Volume> applyCommonStandby(StandbyGroup group, Optional<Standby> common, Turn turn) {
         if (common.isEmpty()) {
-            // What they have belongs to volumes from which they have parted.
+            // Any existing standby belongs to a group that these volumes have left.
             return group.volumes().stream()
                     .map(volume -> volume.withStandbys(volume.standbys().retire(_ -> true)))
                     .toList();
@@ -124,7 +130,8 @@ final class StandbyPlacement {
                         turn.now(), Failovers.isOwnerInPlannedStop(group, view), fault, followsBlackout(group, turn)));
     }
 
-    /// Returns whether the standby lacks writes, the last of which was long before anybody missed the owner.
+    /// Returns true if the outage looks like a cluster-wide power failure: the standby lacks writes, and the last
+    /// write was long before the leader detected the owner's loss.
     private static boolean followsBlackout(StandbyGroup group, Turn turn) {
         return group.copy().isPresent()
                 && group.loss(turn.now()).isPositive()
@@ -133,8 +140,8 @@ final class StandbyPlacement {
                         .isPresent();
     }
 
-    /// Returns whether the tasks cannot work on an owner whose data is intact. A full disk and a cut overlay harm
-    /// tasks that run; the node's other faults count only while they keep a task from starting.
+    /// Returns true if the tasks cannot work on the owner node although the data is intact. A full disk or a
+    /// broken overlay harms running tasks; other node faults count only while a task is waiting to start.
     private static boolean isImpaired(StandbyGroup group, View view) {
         Node owner = view.nodes().require(group.owner());
         boolean harmsRunningTasks = owner.conditions().stream()

@@ -25,25 +25,28 @@ import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/// The part of a turn that concerns standbys: their nodes, their rounds, and take-overs. It remembers only when to
-/// look at a volume again.
+/// Reconciles standbys (volume replicas) in each turn: places the standbys, schedules replication rounds, and
+/// triggers failovers. The only in-memory state is when to examine each volume again.
 final class StandbySteps {
     private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+    /// Limits how long the first replication round waits for a starting task.
     private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
 
-    /// A program without a health check gets this much time to create or recover its files.
+    /// The time after a task's start that a program without a health check gets to create or recover files.
     private static final Duration SETTLING_TIME = Duration.ofSeconds(15);
 
     private final Map<String, Instant> recheckTimes = new TreeMap<>();
     private final NavigableSet<Recheck> byTime =
             new TreeSet<>(Comparator.comparing(Recheck::at).thenComparing(Recheck::volume));
-    /// The origins of the groups whose round is due, or runs under a disruption budget.
+    /// The origin volumes of the groups whose replication round is due, or is running subject to a disruption
+    /// budget.
     private final NavigableSet<String> awaitingAdmission = new TreeSet<>();
 
-    /// The volumes whose standbys [#examineQueued] has yet to examine.
+    /// The names of the volumes whose standbys [#examineQueued] has yet to examine.
     private final NavigableSet<String> queued = new TreeSet<>();
 
+    /// A timer for examining a volume's standby again.
     private record Recheck(Instant at, String volume) {}
 
     Instant wakeAt() {
@@ -53,7 +56,7 @@ final class StandbySteps {
         return byTime.isEmpty() ? Instant.MAX : byTime.first().at();
     }
 
-    /// Takes the volumes whose time has come.
+    /// Removes the expired timers, and returns the names of the volumes to examine.
     List<String> takeDue(Instant now) {
         List<String> names = new ArrayList<>();
         while (!byTime.isEmpty() && !byTime.first().at().isAfter(now)) {
@@ -73,7 +76,7 @@ final class StandbySteps {
         queued.add(volume);
     }
 
-    /// Examines the standbys of the noted volumes, once for each group.
+    /// Reconciles the standbys of the queued volumes, once per group, until the turn's batch is full.
     void examineQueued(Turn turn, UnclaimedVolumes disks) {
         while (!queued.isEmpty() && !turn.isFull()) {
             String name = queued.removeFirst();
@@ -84,6 +87,8 @@ final class StandbySteps {
         }
     }
 
+    /// Reconciles the standby of a volume's group: places the standby, fails over if due, and schedules or cancels
+    /// the next replication round.
     private void examine(Volume volume, Turn turn, UnclaimedVolumes disks) {
         Optional<StandbyGroup> found = StandbyGroup.of(volume, turn.view());
         found.ifPresent(group -> group.volumes().forEach(member -> queued.remove(member.name())));
@@ -129,7 +134,8 @@ final class StandbySteps {
         }
     }
 
-    /// Returns whether the services were removed, and a round would not have the last writes of their tasks.
+    /// Returns true if the group's services were removed, and a replication round would miss the last writes of
+    /// the stopping tasks.
     private static boolean outlivesServices(StandbyGroup group) {
         Instant startedAt = group.standby().orElseThrow().round().startedAt();
         return group.isUnused()
@@ -138,8 +144,8 @@ final class StandbySteps {
                         .orElse(true);
     }
 
-    /// Returns whether the first round waits for a task. It would otherwise copy an empty directory or half of an
-    /// installation, or slow the recovery after a failover down.
+    /// Returns true if the first replication round must wait for a task to start. The round would otherwise copy
+    /// an empty directory or a partial installation, or slow down the recovery after a failover.
     private static boolean awaitsStart(StandbyGroup group, Turn turn) {
         Standby.Round round = group.standby().orElseThrow().round();
         if (round.number() > 0) {
@@ -162,6 +168,8 @@ final class StandbySteps {
         });
     }
 
+    /// Returns when a running task has had enough time to create or recover files; [Instant#MAX] if the task has
+    /// not run.
     private static Instant settledAt(Task task) {
         return task.pace()
                 .runningSince()
@@ -169,8 +177,8 @@ final class StandbySteps {
                 .orElse(Instant.MAX);
     }
 
-    /// Returns whether the copy is empty only because it was made before the service had created its files. A
-    /// failover would start the service without data, so such a copy does not count.
+    /// Returns true if the standby's copy is empty only because the service had not yet created any files. Such a
+    /// copy is invalid, because a failover would start the service without data.
     private static boolean hasPrematureCopy(StandbyGroup group, View view) {
         return group.copy()
                 .filter(copy -> copy.isEmpty() && !group.isRunning())
@@ -182,7 +190,8 @@ final class StandbySteps {
                 .isPresent();
     }
 
-    /// Returns when the next round starts. A first copy from a service's first seconds is soon renewed.
+    /// Returns when the next replication round starts. A first copy from a service's first seconds is refreshed
+    /// early.
     private static Instant dueAt(StandbyGroup group, View view) {
         long lastRound = group.standby().orElseThrow().round().number();
         Stream<Instant> renewals =
@@ -195,7 +204,8 @@ final class StandbySteps {
                 .orElseThrow();
     }
 
-    /// Whether a round runs without one of the volumes, whose copy would then be of another moment.
+    /// Returns true if the running replication round omits a volume of the group, whose copy would then be from a
+    /// different point in time.
     private static boolean isPartial(StandbyGroup group) {
         return group.isRunning()
                 && group.volumes().stream()
@@ -212,8 +222,8 @@ boolean volumesAreIdle = group.volumes().stream().allMatch(volume -> !volume.isH
 return !group.isLost(view) && standbyIsUp && volumesAreIdle;
 }
 
-    /// Failures are tried again ever more rarely, up to the interval. After a pause, the tasks run at least as
-    /// long.
+    /// Returns the regular start of the next replication round. Failed rounds are retried with a backoff of up to
+    /// the standby interval. After a round has paused the tasks, the tasks run at least as long as the pause.
     private static Instant nextRoundAt(StandbyGroup group) {
         Standby standby = group.standby().orElseThrow();
         Instant last = standby.round().startedAt();
@@ -230,7 +240,8 @@ return !group.isLost(view) && standbyIsUp && volumesAreIdle;
                 : last.plus(Collections.min(List.of(group.interval(), failing.plus(RETRY_DELAY))));
     }
 
-    /// Begins the rounds that are due, the longest waiting first, and ends those that a budget no longer allows.
+    /// Starts the due replication rounds, longest waiting first, and cancels the rounds that a disruption budget
+    /// no longer allows.
     void admitRounds(Turn turn) {
         if (awaitingAdmission.isEmpty()) {
             return;
@@ -258,7 +269,8 @@ return !group.isLost(view) && standbyIsUp && volumesAreIdle;
         }
     }
 
-    /// Returns the number of a new round. The time keeps it growing after the swarm's state was restored.
+    /// Returns the number for a new replication round. The number is at least the epoch time in milliseconds, so
+    /// numbers keep increasing after a restore of the swarm's state.
     static long nextRoundNumber(StandbyGroup group, Turn turn) {
         return Math.max(
                 group.standby().orElseThrow().round().number() + 1, turn.now().toEpochMilli());

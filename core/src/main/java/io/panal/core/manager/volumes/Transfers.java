@@ -29,21 +29,22 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Begins moves and restores, and takes them from phase to phase.
+/// Starts volume moves and restores, and advances each transfer through the phases of copying, stopping the tasks,
+/// and finishing.
 public final class Transfers {
-    /// A drain waits so long before it tries a move again that has failed.
+    /// The delay before a drain retries a failed volume move.
     private static final Duration RETRY_DELAY = Duration.ofSeconds(50);
 
     private Transfers() {}
 
-    /// The volumes that must move to a node so that all of a group are there.
+    /// Returns the volumes that must move so that the whole group is on the target node.
     public static List<Volume> volumesToMove(VolumeClaims.Group group, Id<Node> target, View view) {
         return AffectedVolumes.ofMove(group).volumes(view).stream()
                 .filter(volume -> volume.owner().isPresent() && !volume.isOwnedBy(target))
                 .toList();
     }
 
-    /// Why a volume cannot leave its node now; empty if it can.
+    /// Returns why a volume cannot leave the owner node now; empty if a move can start.
     public static Optional<String> obstacle(Volume volume, View view) {
         if (volume.transfer().isPresent()) {
             return Optional.of("%s: wait for that, or end it with `panal volume cancel %s`"
@@ -65,7 +66,7 @@ public final class Transfers {
                                                 volume.home().hostname())));
     }
 
-    /// Why the owner's copy is not whole yet; empty if it is.
+    /// Returns an error message if the owner's copy of the volume is not complete and ready; otherwise empty.
     public static Optional<String> explainNotReady(Volume volume) {
         Volume.Condition condition = volume.condition();
         return condition.state() == Volume.State.PRESENT && condition.notice().isEmpty()
@@ -77,8 +78,8 @@ public final class Transfers {
                                 condition.notice().isEmpty() ? "" : " (" + condition.notice() + ")"));
     }
 
-    /// Starts to move a volume off a drained node, or records why it cannot move. A volume that fails over by
-    /// itself also leaves a failed disk in this way if its standby cannot take over.
+    /// Starts moving a volume off a drained node, or records why the volume cannot move. A volume with automatic
+    /// failover also leaves a failed disk this way, if the standby cannot take over.
     static void evacuate(Volume volume, Turn turn) {
         View view = turn.view();
         boolean isDrained = volume.owner()
@@ -155,7 +156,8 @@ public final class Transfers {
                         .formatted(volume.name());
     }
 
-    /// Returns when an evacuation may follow one that has failed or was cancelled. Its tasks stop meanwhile.
+    /// Returns when an evacuation may be retried after a failed or cancelled attempt. The volume's tasks are
+    /// stopped meanwhile.
     private static Instant retryAt(Volume volume, Volume.Outcome last, Turn turn) {
         View view = turn.view();
         Instant end = turn.adjustForClockJumps(last.at());
@@ -172,14 +174,18 @@ public final class Transfers {
         return hasJustReturned || targetIsUnfit ? end : end.plus(Failovers.HANDOVER_RETRY_DELAY);
     }
 
-    /// Returns whether a drain moves the volume, because of its label or its standby.
+    /// Returns true if draining the owner node moves the volume, because of the volume's label or standby.
     public static boolean movesAtDrain(Volume volume, View view) {
         return StandbyGroup.of(volume, view)
                 .map(StandbyGroup::movesAtDrain)
                 .orElseGet(() -> VolumeSettings.of(volume).movesAtDrain());
     }
 
-    /// A cluster is safer with one member away than with two on one node, and needs no copy when the node returns.
+    /// Returns true if a clustered service's volumes should stay on the drained node, because no uncrowded target
+    /// exists.
+    ///
+    /// A cluster is safer with one member down than with two members on one node, and needs no copy when the node
+    /// returns.
     private static boolean isBetterLeft(VolumeClaims.Group group, Optional<Node> target, View view) {
         return group.services().stream()
                 .filter(service -> service.spec().maxUnavailable().isPresent()
@@ -194,6 +200,7 @@ public final class Transfers {
                         .formatted(companion.name(), volume.name(), Label.VOLUME_MOVE));
     }
 
+    /// Starts the same transfer for all these volumes. The caller must have validated the transfer.
     public static void begin(List<Volume> volumes, Volume.Transfer transfer, Turn turn) {
         volumes.forEach(volume -> turn.put(volume.withTransfer(transfer)));
     }
@@ -203,7 +210,8 @@ public final class Transfers {
                 turn.put(volume.withTransfer(volume.transfer().orElseThrow().withPhase(phase))));
     }
 
-    /// The directory of the present node that a service of the group would lose by a move; empty if there is none.
+    /// Returns an error message if a service of the group writes to a host directory that a move would leave
+    /// behind; otherwise empty.
     public static Optional<String> checkWritableBindMounts(VolumeClaims.Group group, Volume volume) {
         return group.services().stream()
                 .flatMap(service -> writtenPaths(service)
@@ -217,14 +225,16 @@ public final class Transfers {
                 .findFirst();
     }
 
-    /// The directories of its host in which a service may keep data.
+    /// Returns the host directories in which a service may keep data: the sources of writable bind mounts, except
+    /// system paths.
     public static Stream<String> writtenPaths(Service service) {
         return service.spec().mounts().stream()
                 .filter(mount -> mount.isBind() && !mount.readOnly() && !SystemPaths.isSystemPath(mount.source()))
                 .map(ContainerSpec.Mount::source);
     }
 
-    /// Ends a transfer of all its volumes. Their owners stay, and their tasks start there again.
+    /// Aborts a transfer for all affected volumes. The owners stay the same, and the tasks restart on the owner
+    /// nodes.
     public static void abort(Volume.Outcome outcome, Turn turn) {
         for (Volume volume : List.copyOf(turn.view().volumesInTransfer(outcome.id()))) {
             // A last round relies on stopped tasks, so it ends with its handover.
@@ -235,7 +245,8 @@ public final class Transfers {
         }
     }
 
-    /// Takes a transfer to its next phase if the present one is over.
+    /// Advances a transfer to the next phase if the current phase is complete, or aborts the transfer after a
+    /// failure.
     static void advance(String id, Turn turn) {
         View view = turn.view();
         List<Volume> volumes = List.copyOf(view.volumesInTransfer(id));
@@ -307,7 +318,8 @@ public final class Transfers {
         return transfer.backup().map(Volume.RestoreSource::together).orElse(List.of());
     }
 
-    /// The end of a restore after that of another volume which was to be restored with it.
+    /// Returns the outcome for a restore that must end because another volume of the same joint restore has failed
+    /// or was cancelled.
     private static Volume.Outcome outcomeAfterCompanionEnded(Optional<Volume> droppedOut, Volume.Transfer transfer, Turn turn) {
         Optional<Volume.Outcome> cause =
                 droppedOut.flatMap(volume -> volume.transfers().last());
@@ -324,7 +336,8 @@ public final class Transfers {
         return new Volume.Outcome(transfer.id(), turn.now(), error, target);
     }
 
-    /// A restore does not wait for a node that is lost: the user has decided that its data no longer counts.
+    /// Returns true if no task uses the volume any more, or the owner node is down. A restore does not wait for a
+    /// lost node, because the user has given up that node's data.
     static boolean isStopped(Volume volume, View view) {
         return !isUp(volume.owner(), view)
                 || VolumeClaims.tasksMounting(volume, view).stream()
@@ -339,6 +352,7 @@ public final class Transfers {
         }
     }
 
+    /// Makes the transfer's target node the owner of each volume, and records the move.
     private static void commit(List<Volume> volumes, Turn turn) {
         View view = turn.view();
         for (Volume volume : volumes) {
@@ -365,7 +379,8 @@ public final class Transfers {
                         .formatted(volume.home().hostname(), volume.name()));
     }
 
-    /// What has changed since the move began, so that its services could not run on the target.
+    /// Returns an error message if a change since the start of the move would keep the volumes' services from
+    /// running on the target node.
     static Optional<String> revalidateMove(List<Volume> volumes, Volume.Transfer transfer, View view) {
         if (transfer.backup().isPresent()) {
             return Optional.empty();

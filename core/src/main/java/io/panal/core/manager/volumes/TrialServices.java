@@ -16,11 +16,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Chooses the services that run in the check of a backup. The check and its authorization both use this choice.
+/// Chooses the services that run in a backup check, a trial run on restored data. The check and the authorization
+/// of the check use the same choice.
 public final class TrialServices {
-    /// Limits the services that start on the checked volumes, because each pair of services is authorized.
+    /// Limits the services that start on the checked volumes, because each pair of services needs an authorization
+    /// check.
     private static final int MOUNTING_MAX = 32;
-    /// Limits the reasons that are stored for services which are left out.
+    /// Limits the stored messages that explain why services were left out of a backup check.
     private static final int GAPS_MAX = 3;
 
     private final Volume volume;
@@ -28,7 +30,9 @@ public final class TrialServices {
     private final String command;
     private final TrialRights rights;
     private final List<Service> mountingServices = new ArrayList<>();
+    /// The chosen dependencies of the services that mount the checked volumes.
     private final List<Service> partners = new ArrayList<>();
+    /// The messages that explain why services were left out.
     private final List<String> gaps = new ArrayList<>();
 
     private TrialServices(Volume volume, String command, View view) {
@@ -38,9 +42,9 @@ public final class TrialServices {
         rights = new TrialRights(view);
     }
 
-    /// Chooses the services for a check of this volume.
+    /// Chooses the services for a check of the volume's backup.
     ///
-    /// @param requested the user's command; empty for that in the labels, or else for the health checks
+    /// @param requested the user's check command; if empty, the command in the labels, or else the health checks
     public static TrialServices choose(Volume volume, String requested, View view) {
         String labelled = requested.isEmpty() ? VolumeSettings.of(volume).stringValue(Label.BACKUP_CHECK) : "";
         var trial = new TrialServices(volume, requested.isEmpty() ? labelled : requested, view);
@@ -57,12 +61,13 @@ public final class TrialServices {
         return trial;
     }
 
-    /// Returns all services that may start.
+    /// Returns all services that may start in the check: the services that mount the volumes, and the
+    /// dependencies.
     public List<Service> all() {
         return Stream.concat(mountingServices.stream(), partners.stream()).toList();
     }
 
-    /// Returns the check to store with one of the restored volumes.
+    /// Returns the record of the backup check to store with one of the restored volumes.
     Volume.Check toCheck(Volume restored) {
         boolean isOrigin = restored.name().equals(volume.name());
         return new Volume.Check(
@@ -73,7 +78,7 @@ public final class TrialServices {
                 isOrigin ? gaps.stream().distinct().limit(GAPS_MAX).toList() : List.of());
     }
 
-    /// Returns whether the service writes to the checked volume, and may load its dump.
+    /// Returns true if the service writes to the checked volume, and has the volume's command for loading a dump.
     private boolean isWriter(Service service) {
         String load = VolumeSettings.of(volume).stringValue(Label.BACKUP_LOAD);
         return view.mounts().bySlot(service.id()).stream()
@@ -98,7 +103,7 @@ public final class TrialServices {
         findExposed(service).ifPresentOrElse(exposed -> recordOmission(service, exposed), () -> partners.add(service));
     }
 
-    /// Returns the service that a deployer's code would reach without the right to, if the candidate joined.
+    /// Returns a service that a deployer's code could reach without permission if the candidate joined the check.
     private Optional<Service> findExposed(Service candidate) {
         List<Service> others = all().stream()
                 .filter(chosen -> !chosen.id().equals(candidate.id()))
@@ -117,6 +122,7 @@ public final class TrialServices {
                         .formatted(describe(omitted), describe(exposed), Label.BACKUP_CHECK_WITH_DEPLOYERS));
     }
 
+    /// Returns the service's name for a message, or a placeholder that hides the name of another stack's service.
     private String describe(Service service) {
         return Stacks.of(service, view).equals(Stacks.of(volume, view))
                 ? service.spec().name()

@@ -15,9 +15,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// Asks the [DisruptionBudget]s of a volume's services before a move stops their tasks or a backup pauses them.
+/// Consults the [DisruptionBudget]s of a volume's services before a move stops tasks or a backup pauses tasks.
 ///
-/// Create a new instance for each step.
+/// Each step needs a new instance.
 final class VolumeDisruptions {
     private final Turn turn;
     private final Map<Id<Service>, DisruptionBudget> budgets = new TreeMap<>();
@@ -31,7 +31,8 @@ final class VolumeDisruptions {
                 .anyMatch(service -> service.spec().maxUnavailable().isPresent());
     }
 
-    /// Counts the volumes' tasks as missing from now on, if all of them may go.
+    /// Returns true if the budgets allow disrupting all tasks that mount the volumes, and in that case counts
+    /// these tasks as unavailable from now on.
     boolean tryDisrupt(List<Volume> volumes) {
         boolean hasTaken = false;
         for (Task task : VolumeClaims.tasksMounting(volumes, turn.view())) {
@@ -52,10 +53,10 @@ final class VolumeDisruptions {
                 id -> DisruptionBudget.of(turn.view().services().require(id), turn));
     }
 
-    /// Allows the pauses of backups in the order of their starts, and withdraws that if a member has failed since.
-    /// Volumes that are paused together get the same answer.
+    /// Permits running backups to pause tasks, oldest first, as far as the budgets allow. Revokes a permission if
+    /// a replica has failed since. Volumes that are paused together get the same result.
     ///
-    /// @param volumes each with a current run
+    /// @param volumes the volumes, each of which must have a running backup
     void admitBackupPauses(List<Volume> volumes) {
         Map<String, List<Volume>> byRun = volumes.stream()
                 .sorted(Comparator.comparing((Volume volume) -> currentRun(volume).awaitsBudget())

@@ -21,18 +21,23 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
-/// Finds the tasks that must not get a node yet because of their volumes.
+/// Finds the pending tasks whose scheduling must be delayed because of volumes.
 public final class VolumeHolds {
-    /// The stock client asks a registry between two services of a file.
+    /// The time to wait for the next service of a stack deployment. Docker's client queries a registry between two
+    /// services of a compose file.
     private static final Duration NEXT_SERVICE_WAIT = Duration.ofSeconds(3);
 
+    /// Limits how long pinning a new volume waits for the remaining services of a compose file.
     private static final Duration WHOLE_FILE_WAIT = Duration.ofSeconds(30);
 
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     private VolumeHolds() {}
 
-    /// @param askAgain gets the time at which a service's tasks stop waiting
+    /// Returns the tasks that must not be scheduled yet, because a volume has another writer, an unreachable
+    /// owner, or is new in an unfinished deployment.
+    ///
+    /// @param askAgain the callback that schedules a service's reconciliation for the end of the wait
     public static List<Id<Task>> findHeldTasks(Turn turn, BiConsumer<Id<Service>, Instant> askAgain) {
         View view = turn.view();
         if (view.volumesMounted().findAny().isEmpty()) {
@@ -73,8 +78,8 @@ public final class VolumeHolds {
         return held;
     }
 
-    /// Returns whether a volume with a standby is on a node that counts as ready, but has no session. A task there
-    /// would count as a writer, and so add to the delay and to the stated loss of a failover.
+    /// Returns true if a volume with a standby is on a node that counts as ready, but has no session. A task
+    /// assigned there would count as a writer, and so increase the delay and the reported loss of a failover.
     private static boolean hasUnreachableOwner(Task task, Turn turn) {
         return VolumeClaims.of(task, turn.view()).stream()
                 .filter(volume -> volume.standby().isPresent())
@@ -82,8 +87,11 @@ public final class VolumeHolds {
                 .anyMatch(owner -> !owner.isDown() && !turn.isReachable(owner.id()));
     }
 
-    /// A new volume gets its node when all services of the file are known, because a later one may need it beside
-    /// other volumes.
+    /// Returns until when to wait for the remaining services of the service's compose file; the epoch if no wait
+    /// is needed.
+    ///
+    /// A new volume is pinned only when all services are known, because a later service may need the volume on the
+    /// same node as other volumes.
     private static Instant expectedDeploymentEnd(Service service, View view, Instant now) {
         Instant latest = createdAt(service, now).plus(WHOLE_FILE_WAIT);
         Optional<Deployment> deployment =
@@ -107,7 +115,8 @@ public final class VolumeHolds {
                 .orElseGet(() -> createdAt(service, now).plus(NEXT_SERVICE_WAIT));
     }
 
-    /// A service that this turn has created has no stamp yet.
+    /// Returns the service's creation time, or `now` for a service created in this turn, which has no timestamp
+    /// yet.
     private static Instant createdAt(Service service, Instant now) {
         return service.meta().equals(Meta.UNSTAMPED) ? now : service.meta().createdAt();
     }

@@ -15,17 +15,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Adds a node's reports about volumes to the state. Reports about other epochs, and about work that the node was
-/// not given, are ignored.
+/// Applies a node's volume reports to the cluster state. Ignores reports about other ownership epochs, and about
+/// operations that the node was not assigned.
 public final class VolumeReportHandler {
-    /// A node's copy is never this far ahead, and a larger number could overflow.
+    /// Limits how far a reported epoch may exceed the stored epoch. A real copy is never this far ahead, and a
+    /// larger number could overflow.
     private static final long EPOCHS_AHEAD_MAX = 1_000_000;
 
     private VolumeReportHandler() {}
 
-    /// @return false if the turn had no room for all
+    /// Applies one node's volume reports to the turn's draft.
+    ///
+    /// @return false if the batch had no room for all reports
     public static boolean apply(Id<Node> node, List<VolumeReports.Report> reports, Turn turn) {
-        // Asking the draft after each report would store each volume by itself.
+        // Querying the draft after each report would index each volume separately.
         View before = turn.view();
         Map<Id<Volume>, Volume> changed = new LinkedHashMap<>();
         for (VolumeReports.Report report : reports) {
@@ -47,7 +50,8 @@ public final class VolumeReportHandler {
         return true;
     }
 
-    /// Only after a restore of the swarm's state may a node know better than the log who the owner is.
+    /// Returns the volume updated by one report. A node's newer epoch overrides the stored owner only after a
+    /// restore of the swarm's state.
     private static Volume applyReport(Volume volume, Id<Node> node, VolumeReports.Report report, Turn turn) {
         long ahead = report.epoch() - volume.home().epoch();
         if (report.news() instanceof VolumeReports.Unordered
@@ -82,6 +86,8 @@ public final class VolumeReportHandler {
         return next;
     }
 
+    /// Returns the volume updated by a reported event of the current epoch, such as transfer progress or a
+    /// finished replication round.
     private static Volume applyEvent(Volume volume, Id<Node> node, VolumeReports.OrderStatus event, Instant now) {
         Optional<Volume.Transfer> received = volume.transfer()
                 .filter(transfer -> transfer.isFailback()
@@ -119,6 +125,8 @@ public final class VolumeReportHandler {
                 .filter(standby -> standby.node().equals(node) && standby.id().equals(id));
     }
 
+    /// Handles a node's report that a standby does not exist: drops a retired standby, or invalidates the current
+    /// standby's copy.
     private static Volume applyMissingStandby(Id<Node> node, String id, Volume volume) {
         Optional<Standby> current = standbyOn(node, id, volume);
         if (current.isEmpty()) {

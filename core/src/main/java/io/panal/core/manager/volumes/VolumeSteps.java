@@ -33,18 +33,21 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// The part of a turn that concerns volumes. It examines those that the turn's changes affect, those in transfer,
-/// and once a minute all.
+/// Reconciles pinned volumes in each turn of the leader. Examines the volumes that the turn's changes affect, the
+/// volumes in a transfer, and all volumes once a minute.
 public final class VolumeSteps {
-    /// What a volume's change weighs in a batch beside its count: it takes about five times the work of a task's.
+    /// The extra weight of a volume change towards the batch size limit. A volume change takes about five times
+    /// the work of a task change.
     static final int CHANGE_BYTES = 4 << 10;
 
+    /// The names of the volumes that must be examined.
     private final NavigableSet<String> queued = new TreeSet<>();
-    /// Volumes whose backup or move depends on a disruption budget.
+    /// The names of the volumes whose backup or move is subject to a disruption budget.
     private final NavigableSet<String> disrupting = new TreeSet<>();
 
-    /// The volumes of deployers that wait for their examination, and their moves that wait for their next step.
+    /// The CPU-throttled queue of deployers' volumes that await examination.
     private final DeferredWork<String> deferred = new DeferredWork<>();
+    /// The CPU-throttled queue of deployers' transfers that await the next step.
     private final DeferredWork<String> deferredTransfers = new DeferredWork<>();
 
     private final StandbySteps standbys = new StandbySteps();
@@ -52,19 +55,19 @@ public final class VolumeSteps {
     private Instant nextSweepAt = Instant.EPOCH;
     private Instant nextBudgetCheck = Instant.EPOCH;
 
-    /// Steps that examine only the volumes that changes affect.
+    /// Creates an instance without the periodic sweep, which examines only the volumes that changes affect.
     public static VolumeSteps withoutSweep() {
         var steps = new VolumeSteps();
         steps.nextSweepAt = Instant.MAX;
         return steps;
     }
 
-    /// Examines all volumes in the next turn, because the changes of the last one may be lost.
+    /// Makes the next turn examine all volumes, for example because the last turn's changes may be lost.
     public void scheduleFullSweep() {
         nextSweepAt = Instant.EPOCH;
     }
 
-    /// When the next turn is needed.
+    /// Returns when the volumes next need a turn; the epoch if work is queued.
     public Instant wakeAt() {
         if (!queued.isEmpty()) {
             return Instant.EPOCH;
@@ -77,7 +80,10 @@ public final class VolumeSteps {
                 disrupting.isEmpty() ? nextSweepAt : nextBudgetCheck));
     }
 
-    /// Runs before the services are examined, so that a task on a drained node runs on while its volume is copied.
+    /// Advances the running transfers, and examines the volumes that have changed or are due.
+    ///
+    /// Must run before the services are reconciled, so that a task on a drained node keeps running while the
+    /// volume is copied.
     public void reconcile(Turn turn, UnclaimedVolumes unclaimed) {
         if (!nextSweepAt.isAfter(turn.now())) {
             turn.view().volumes().all().forEach(volume -> queued.add(volume.name()));
@@ -146,7 +152,8 @@ public final class VolumeSteps {
         deferred.run(turn, name -> examineGroup(name, turn, unclaimed));
     }
 
-    /// Examines a deployer's volume with the waiting volumes of its group, so that their standby is examined once.
+    /// Examines a deployer's volume together with the queued volumes of the same group, so that the common standby
+    /// is examined only once.
     private void examineGroup(String name, Turn turn, UnclaimedVolumes unclaimed) {
         examineUnlessQuarantined(name, turn, unclaimed);
         for (String other : findStandbyGroupNames(name, turn.view())) {
@@ -175,7 +182,8 @@ public final class VolumeSteps {
         }
     }
 
-    /// Returns the stack of a volume, or of its first mount, if a deployer may change that stack.
+    /// Returns the stack of a volume, or of the volume's first mount, if a deployer (non-admin user) may change
+    /// that stack.
     private static Optional<String> findDeployersStack(String name, View view) {
         if (view.users().size() == 0) {
             return Optional.empty();
@@ -189,8 +197,8 @@ public final class VolumeSteps {
                 .filter(stack -> !view.inStack(Kind.USER, stack).isEmpty());
     }
 
-    /// Returns whether a volume of the service is on a drained node and has not been examined since. The service's
-    /// examination must wait for that, or it would stop a task that should run on while the volume is copied.
+    /// Returns true if a volume of the service is on a drained node and is still queued for examination.
+    /// Reconciling the service first would stop a task that should keep running while the volume is copied.
     public boolean awaitsEvacuation(Id<Service> service, View view) {
         return !deferred.isEmpty()
                 && view.mounts()
@@ -217,7 +225,9 @@ public final class VolumeSteps {
                 .isPresent();
     }
 
-    /// Runs after the services were examined, so that a row of pauses cannot hold an update back for ever.
+    /// Lets backups and replication rounds pause tasks, within the disruption budgets.
+    ///
+    /// Must run after the services are reconciled, so that a series of pauses cannot block an update forever.
     public void admitPauses(Turn turn) {
         admitBackups(turn);
         standbys.admitRounds(turn);
@@ -238,6 +248,8 @@ public final class VolumeSteps {
                         .toList());
     }
 
+    /// Queues the volumes that a state change affects, and aborts the rest of a transfer that has failed for one
+    /// volume.
     private void enqueueAffected(Change change, Turn turn) {
         View before = turn.draft().base();
         switch (change) {
@@ -266,7 +278,7 @@ public final class VolumeSteps {
         }
     }
 
-    /// Examines the standbys of a task's volumes, which count lost writes up to the task's end.
+    /// Queues a changed task's volumes that have standbys, because lost writes are counted up to the task's end.
     private void enqueueStandbyVolumes(Task task, View view) {
         Collection<Volume> volumes = view.services().find(task.serviceId()).isPresent()
                 ? VolumeClaims.of(task, view)
@@ -285,8 +297,10 @@ public final class VolumeSteps {
         }
     }
 
-    /// Runs after the services were examined: a service that was scaled down to one task has lost the others by
-    /// then.
+    /// Pins the unpinned volumes of changed services to the node on which the single task is already running.
+    ///
+    /// Must run after the services are reconciled, so that a service scaled down to one replica has lost the other
+    /// tasks.
     public void pinRunning(Turn turn, UnclaimedVolumes unclaimed) {
         if (turn.view().volumesMounted().findAny().isPresent()) {
             for (Change change : turn.draft().changes()) {
@@ -297,7 +311,7 @@ public final class VolumeSteps {
         }
     }
 
-    /// Pins a volume to the node where its task already runs.
+    /// Pins an unpinned volume to the node on which the volume's only task is already running.
     private static void pin(String name, Turn turn, UnclaimedVolumes unclaimed) {
         View view = turn.view();
         if (view.volumeNamed(name).isPresent() || turn.isFull()) {
@@ -320,6 +334,8 @@ public final class VolumeSteps {
         }
     }
 
+    /// Reconciles one volume: pins or deletes the record, refreshes labels and reserved addresses, and handles
+    /// backups, failback and evacuation.
     private void examine(String name, Turn turn, UnclaimedVolumes unclaimed) {
         View view = turn.view();
         Optional<Volume> found = view.volumeNamed(name);
@@ -360,8 +376,8 @@ public final class VolumeSteps {
         }
     }
 
-    /// A volume without an owner stays while services wait for one, and for a while after a restore has failed, so
-    /// that its client can read why.
+    /// Returns true if the record of a volume without an owner may be deleted. The record stays while services
+    /// wait for an owner, and for a minute after a failed restore, so that the client can read the error.
     private static boolean canDeleteRecord(Volume volume, Turn turn, UnclaimedVolumes unclaimed) {
         boolean hasJustFailed = volume.transfers()
                 .last()

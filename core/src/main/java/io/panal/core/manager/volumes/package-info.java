@@ -1,8 +1,9 @@
-/// Changes pinned volumes: takes their nodes' reports, moves and restores them, and starts their backups. Start at
-/// [VolumeSteps].
+/// Manages pinned volumes on the leader: applies the nodes' reports, moves and restores volumes, and starts
+/// backups. Start at [VolumeSteps].
 ///
-/// **Invariant:** a volume has at most one owner. A move changes it in one entry of the log, after its tasks have
-/// ended and the target has verified its copy. All progress is in the state, so a new leader continues.
+/// **Invariant:** a volume has at most one owner node. A move changes the owner in one Raft log entry, after the
+/// volume's tasks have ended and the target has verified the copy. All progress is in the cluster state, so a new
+/// leader can continue.
 @NullMarked
 package io.panal.core.manager.volumes;
 

@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+/// Verifies that the [Dispatcher] ends the session of a node that floods the leader with task reports, without
+/// affecting other nodes.
 class DispatcherTest {
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
     private static final Id<Node> FLOODING_NODE = new Id<>("loud");
@@ -40,7 +42,8 @@ class DispatcherTest {
         dispatcher.onTasksReported(new Reported(node, "of " + node, Collections.nCopies(count, report)), NOW);
     }
 
-    /// Reports wait as long as a commit takes, and these few would take 64 MB.
+    /// Verifies that the queue of reports is also limited in bytes. Reports stay queued for the duration of a
+    /// commit, and these few reports would take 64 MB.
     @Test
     void aNodeWithFewButLargeReportsIsDisconnected() {
         openSession(FLOODING_NODE);

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Verifies how [OrderQueue] schedules and rate-limits the sending of orders (the desired state) to nodes.
 class OrderQueueTest {
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
 

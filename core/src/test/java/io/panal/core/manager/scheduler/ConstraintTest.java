@@ -11,6 +11,7 @@ import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Verifies the parsing of placement constraints, and the matching against a node.
 class ConstraintTest {
     private static final Node NODE = Node.create(new Id<>("n1"), Node.Role.WORKER, "")
             .withSpec(new Node.NodeSpec(

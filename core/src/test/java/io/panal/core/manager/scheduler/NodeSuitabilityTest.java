@@ -25,7 +25,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// A node with 4 CPUs and 8 GiB, on which the service `db` uses 3 CPUs, 6.5 GiB and port 5432.
+/// Verifies the reasons that [NodeSuitability] gives when a task does not fit on a node.
+///
+/// The node has 4 CPUs and 8 GiB, of which the service `db` uses 3 CPUs and 6.5 GiB. `db` also uses port 5432.
 class NodeSuitabilityTest {
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
     private static final PortConfig PORT =

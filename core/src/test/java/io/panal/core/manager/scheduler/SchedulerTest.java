@@ -34,6 +34,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Verifies how the [Scheduler] places tasks: spreading, preferences, reservations, host ports, platforms and
+/// nodes with recent failures.
 class SchedulerTest {
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
     private static final long GIB = 1L << 30;
@@ -92,7 +94,7 @@ class SchedulerTest {
         return turn.view();
     }
 
-    /// How many tasks of a service each node has: `a=2 b=1`.
+    /// Returns the number of a service's tasks on each node, as a string such as `a=2 b=1`.
     private static String tasksPerNode(View view, String service) {
         return view.tasksOf(new Id<>(service)).stream()
                 .flatMap(task -> task.nodeId().stream())

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
-/// Tests when the leader examines standbys.
+/// Tests when the leader schedules the next check of a volume's standby replica.
 class StandbyStepsTest {
     @Test
     void aVolumeThatAFullTurnHasLeftOverStaysQueuedForTheNextTurn() {

@@ -21,6 +21,8 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
 
+/// Verifies which of the nodes' reports about a pinned volume the leader applies, and which reports are ignored as
+/// stale or unauthorized.
 class VolumeReportHandlerTest {
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
     private static final Volume MOVING = Volume.create(new Id<>("volume"), "rows", Map.of())

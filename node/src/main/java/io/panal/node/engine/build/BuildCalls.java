@@ -43,7 +43,7 @@ import java.util.function.Consumer;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// `/build`: the classic builder.
+/// Handles the `/build` endpoints. Runs classic builds, and delegates BuildKit builds.
 public final class BuildCalls {
     private final ContainerServices host;
     private final LocalImages images;
@@ -51,7 +51,9 @@ public final class BuildCalls {
     private final UploadedArchives uploads;
     private final Buildkit buildkit;
 
-    /// @param buildkit runs the builds of clients that ask for BuildKit
+    /// Creates the build endpoints for this host's containers and images.
+    ///
+    /// @param buildkit the builder for clients that request BuildKit
     public BuildCalls(ContainerServices host, LocalImages images, UploadedArchives uploads, Buildkit buildkit) {
         this.host = host;
         this.images = images;
@@ -60,6 +62,7 @@ public final class BuildCalls {
         this.buildkit = buildkit;
     }
 
+    /// Registers the endpoints that run a build, cancel a build and prune the build cache.
     public void routes(Router router) {
         router.on("POST", "/build", this::build)
                 .on("POST", "/build/cancel", buildkit::cancel)
@@ -174,6 +177,7 @@ public final class BuildCalls {
         return image;
     }
 
+    /// Returns which intermediate containers a build keeps, according to the parameters `rm` and `forcerm`.
     private static BuildCommandRunner.Retention containerRetention(Call call) {
         if (call.query().isSet("forcerm")) {
             return BuildCommandRunner.Retention.NONE;
@@ -181,15 +185,18 @@ public final class BuildCalls {
         return call.query().isSet("rm", true) ? BuildCommandRunner.Retention.FAILED : BuildCommandRunner.Retention.ALL;
     }
 
-    /// An argument without a value has none at the client either, so the Dockerfile's default applies.
+    /// Returns the build arguments that have a value. An argument without a value is also unset at the client, so
+    /// the Dockerfile's default applies.
     private static Map<String, String> buildArguments(BuildParameters.Source source) {
         Map<String, String> arguments = new TreeMap<>();
         source.buildargs().forEach((name, value) -> value.ifPresent(text -> arguments.put(name, text)));
         return arguments;
     }
 
-    /// Extracts the credentials for one registry from the header `X-Registry-Config`: base 64 of the credentials
+    /// Extracts the credentials for an image's registry from `X-Registry-Config`, the base64 JSON of credentials
     /// by registry.
+    ///
+    /// @return the credentials in base64; an empty string if missing or malformed
     private static String registryAuth(Call call, Reference name) {
         try {
             String header = call.exchange().header("X-Registry-Config").orElse("");

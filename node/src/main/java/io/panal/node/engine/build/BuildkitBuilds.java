@@ -26,7 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Gives BuildKit's builds access to the engine: containers, images and temporary files.
+/// Gives BuildKit builds access to the engine's containers, images and temporary directories.
 public final class BuildkitBuilds implements Builds {
     private final ContainerServices host;
     private final ImageStore store;
@@ -34,6 +34,7 @@ public final class BuildkitBuilds implements Builds {
     private final EventFeed events;
     private final UploadedArchives uploads;
 
+    /// Creates the adapter on top of this host's containers, image store and upload directory.
     public BuildkitBuilds(ContainerServices host, LocalImages images, UploadedArchives uploads) {
         this.host = host;
         this.store = images.store();

@@ -8,16 +8,17 @@ import java.nio.charset.StandardCharsets;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/// Shows a build's steps as the classic builder does: one after the other, even if they run at the same time.
+/// Prints build steps sequentially like the classic builder, even if the steps run concurrently.
 ///
-/// The output of the first unfinished step is sent at once; the output of the others waits for their turn.
+/// The output of the first unfinished step is streamed immediately, and the output of later steps is buffered.
 public final class ClassicSteps implements Build.ProgressListener {
-    /// Limit in bytes for the waiting output of one step.
+    /// Limits the buffered output of a single step to about 2 MiB.
     private static final int BUFFERED_OUTPUT_MAX = 2 << 20;
 
     private static final String CLIPPED_NOTICE = "\n[output clipped: more than 2 MiB before the steps above had ended]\n";
 
-    /// Clients tell a command's standard error from its output only by these two.
+    /// The escape sequence that starts stderr output. The colour is the only way for clients to distinguish stderr
+    /// from stdout.
     private static final String ANSI_RED = "\033[91m";
 
     private static final String ANSI_RESET = "\033[0m";
@@ -28,7 +29,9 @@ public final class ClassicSteps implements Build.ProgressListener {
     private int currentStepNumber = 1;
     private boolean failed;
 
-    /// @param stages receives the image of each stage before the target
+    /// Creates a printer that writes the build output to `lines`.
+    ///
+    /// @param stages the callback that receives the image of each stage before the target
     public ClassicSteps(Consumer<String> lines, Consumer<StoredImage> stages) {
         this.stages = stages;
         this.lines = lines;
@@ -47,7 +50,7 @@ public final class ClassicSteps implements Build.ProgressListener {
         stages.accept(image);
     }
 
-    /// The classic builder has no warnings.
+    /// Discards the warning, because the classic builder prints no Dockerfile warnings.
     @Override
     public void warn(String rule, String text, int line) {}
 
@@ -64,6 +67,7 @@ public final class ClassicSteps implements Build.ProgressListener {
         }
     }
 
+    /// The output of a build step, buffered until all earlier steps have finished.
     private final class BufferedStep implements Build.Step {
         private final int number;
         private final StringBuilder buffer = new StringBuilder();

@@ -1,6 +1,6 @@
-/// Routes for builds: the classic builder, and what BuildKit's protocol needs of the engine.
+/// Serves image builds: the classic builder's routes, and the engine services that BuildKit's protocol needs.
 ///
-/// **Invariant:** both builders run their commands in the same way.
+/// **Invariant:** both builders run build commands in the same way.
 @NullMarked
 package io.panal.node.engine.build;
 

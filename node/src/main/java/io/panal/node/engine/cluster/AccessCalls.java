@@ -40,15 +40,21 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Future;
 
-/// Who is asking, the port for users, and the audit log of all managers. Docker has none of these requests.
+/// Handles the endpoints for the caller's identity, the users' API port and CA, and the managers' audit logs.
+/// Docker has no such endpoints.
 public record AccessCalls(Swarm swarm, NodeEngines engines, UserPort port, AuditLog audit) {
+    /// The time limit for collecting the audit logs of all managers.
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int LINES_MAX = 5_000;
     private static final int RESPONSE_BYTES_MAX = 4 << 20;
 
-    /// @param problems why lines may be missing
+    /// The response to an audit log query.
+    ///
+    /// @param problems the reasons why lines may be missing
     private record Lines(List<AuditLine> lines, List<String> problems) {}
 
+    /// Registers `/panal/whoami`, `/panal/users/open`, and the endpoints under `/panal/user-ca` and
+    /// `/panal/audit`.
     public void routes(Router router) {
         router.on("GET", "/panal/whoami", AccessCalls::whoami)
                 .on("POST", "/panal/users/open", this::openUserPort)
@@ -68,7 +74,8 @@ public record AccessCalls(Swarm swarm, NodeEngines engines, UserPort port, Audit
                         .orElseGet(() -> Map.of("Name", caller.name(), "Rights", Map.of("Admin", true))));
     }
 
-    /// Has the managers listen for users, also under the name `host`. Answers with what a context needs.
+    /// Enables the users' API port on the managers, also under the name in the `host` parameter. Responds with the
+    /// CA certificate and the address that a Docker context needs.
     private void openUserPort(Call call) throws IOException {
         List<String> hosts = call.query().first("host").filter(host -> !host.isEmpty()).stream()
                 .toList();
@@ -104,7 +111,9 @@ public record AccessCalls(Swarm swarm, NodeEngines engines, UserPort port, Audit
                                         User.PORT)));
     }
 
-    /// @param replaced see [Command.PutUserAuthority]
+    /// Generates a CA for the users' API port, and submits the CA and the host names to the leader.
+    ///
+    /// @param replaced the certificate to replace in a rotation; see [Command.PutUserAuthority]
     private ApiResult.HttpResult submitUserCa(List<String> hosts, Optional<String> replaced) throws IOException {
         var made = Certificates.createCa("Panal managers");
         var command = new Command.PutUserAuthority(
@@ -170,7 +179,8 @@ public record AccessCalls(Swarm swarm, NodeEngines engines, UserPort port, Audit
                 problems);
     }
 
-    /// Needs no leader for this node's own lines. Workers are not asked, because they could invent any line.
+    /// Responds with the merged audit logs of all managers. Works without a leader for this node's own lines.
+    /// Workers are not queried, because a worker could forge any line.
     private void collectAuditLogs(Call call) throws IOException, InterruptedException {
         View view = swarm.localView().orElseThrow(() -> new HttpRefusal(503, "only managers keep an audit log: ask one"));
         Lines here = readLocalAuditLog(call.query());

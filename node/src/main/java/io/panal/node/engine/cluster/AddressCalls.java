@@ -22,12 +22,21 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// Adds and removes moving addresses. Docker has no such requests.
+/// Handles the endpoints that add and remove moving addresses, the virtual IPs that fail over between nodes.
+/// Docker has no such endpoints.
 public record AddressCalls(Swarm swarm, NodeProxies proxies) {
+    /// The time limit for probing the nodes about a new address, and for awaiting the release of a removed
+    /// address.
     private static final Duration TIMEOUT = Duration.ofSeconds(8);
 
+    /// The request body for creating a moving address, a virtual IP that fails over between nodes.
+    ///
+    /// @param constraints the placement constraints for the nodes that may hold the address
+    /// @param hook the name of the secret that describes the request that a new holder sends; empty for none
+    /// @param hookOnWorkers whether workers may receive that secret
     public record Options(List<String> constraints, String hook, boolean hookOnWorkers) {}
 
+    /// Registers the create and delete endpoints under `/panal/addresses`.
     public void routes(Router router) {
         router.on("POST", "/panal/addresses/{name}/create", this::add);
         router.on("DELETE", "/panal/addresses/{name}", this::remove);

@@ -17,13 +17,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Backs up and restores the swarm's state. Docker has no such requests.
+/// Handles the endpoints that back up and restore the swarm's state. Docker has no such endpoints.
 public final class BackupCalls implements AutoCloseable {
     private final Swarm swarm;
     private final Restic.Setup setup;
     private final StateBackups backups;
     private final BuiltImages images;
 
+    /// Creates the endpoints, and starts the thread for scheduled backups of the swarm's state.
     public BackupCalls(Swarm swarm, Restic.Setup setup, BuiltImages images) {
         this.images = images;
         this.swarm = swarm;
@@ -31,16 +32,21 @@ public final class BackupCalls implements AutoCloseable {
         backups = new StateBackups(swarm, setup, images);
     }
 
+    /// Registers `backup`, `snapshots` and `restore` under `/panal/swarm`.
     public void routes(Router router) {
         router.on("POST", "/panal/swarm/backup", call -> respond(call, () -> backUp(call)))
                 .on("POST", "/panal/swarm/snapshots", call -> respond(call, () -> listSnapshots(call)))
                 .on("POST", "/panal/swarm/restore", call -> respond(call, () -> restore(call)));
     }
 
+    /// A backup or restore operation that produces a JSON response body.
     interface ResponseSupplier {
+        /// Runs the operation, and returns the object to serialize as the response.
         Object compute() throws IOException, InterruptedException;
     }
 
+    /// Runs an operation and sends the result as JSON. Maps an IO failure to status 500, and an interruption to
+    /// 503.
     static void respond(Call call, ResponseSupplier operation) throws IOException {
         Object response;
         try {
@@ -56,7 +62,8 @@ public final class BackupCalls implements AutoCloseable {
         JsonBodies.respondJson(call, 200, response);
     }
 
-    /// The body has settings by the last word of their labels, such as `to`.
+    /// Backs up the swarm's state, and returns the snapshot ID with any warnings. The request body names each
+    /// setting by the last word of the setting's label, such as `to`.
     private Object backUp(Call call) throws IOException, InterruptedException {
         Map<String, String> settings = new TreeMap<>();
         JsonBodies.body(call)

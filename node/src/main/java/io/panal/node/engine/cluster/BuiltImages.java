@@ -32,9 +32,10 @@ import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
-/// The images of services that would be lost with the swarm, because no registry outside it has them.
+/// Saves and restores, for swarm backups, the service images that exist in no external registry and would be lost
+/// with the swarm.
 public final class BuiltImages {
-    /// Such a registry runs on the swarm's own nodes.
+    /// Matches the host of a registry that runs on the swarm's own nodes.
     private static final Pattern INTERNAL_REGISTRY_HOST = Pattern.compile("(localhost|127(\\.\\d+){3}|.*\\.internal)(:\\d+)?");
 
     private final LocalImages local;
@@ -42,11 +43,14 @@ public final class BuiltImages {
     private final BiPredicate<Reference, TaskImage> isInRegistry;
     private final Path scratch;
 
-    /// Registries limit the number of questions.
+    /// Caches the images known to exist in an external registry, because registries rate-limit requests.
     private final Set<TaskImage> imagesInRegistry = ConcurrentHashMap.newKeySet();
 
-    /// @param isInRegistry gets a name, and the image with its login
-    /// @param scratch a directory that is cleared at the daemon's start
+    /// Creates an image source for backups, on top of the local store and the other nodes.
+    ///
+    /// @param isInRegistry the test whether a registry has an image, given the reference and the image with
+    ///     credentials
+    /// @param scratch a temporary directory that is cleared at daemon startup
     public BuiltImages(
             LocalImages local, ImageSource taskImages, BiPredicate<Reference, TaskImage> isInRegistry, Path scratch) {
         this.local = local;
@@ -55,9 +59,9 @@ public final class BuiltImages {
         this.scratch = scratch;
     }
 
-    /// Fetches them to this node.
+    /// Fetches to this node all service images that no external registry has, and returns the images to back up.
     ///
-    /// @param onMissing gets the name of each image that runs somewhere and cannot be fetched
+    /// @param onMissing the callback for each image that has running tasks but cannot be fetched
     List<SwarmBackups.Image> collect(View view, Consumer<String> onMissing) throws InterruptedException {
         Map<TaskImage, Boolean> running = new LinkedHashMap<>();
         for (Service service : view.services().all()) {
@@ -98,12 +102,13 @@ public final class BuiltImages {
                         local.store(), image, local.descriptor(image).mediaType(), to)));
     }
 
-    /// A name for a new directory.
+    /// Returns a unique path for a temporary directory, without creating the directory.
     Path newScratchPath() {
         return scratch.resolve(ContainerCreation.newId());
     }
 
-    /// Puts an image of a backup into the store. A tag that this node has stays with its image.
+    /// Loads an image archive from a backup into the local store. A tag that already exists on this node is not
+    /// moved.
     void load(String name, Path archive) throws IOException {
         try (InputStream in = new BufferedInputStream(Files.newInputStream(archive))) {
             Reference saved = Reference.parse(name);

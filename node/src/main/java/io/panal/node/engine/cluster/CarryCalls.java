@@ -29,13 +29,15 @@ import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 
-/// The requests about Docker's volumes. A manager passes them on to any node; other daemons answer for their server.
+/// Serves the HTTP routes that list Docker's volumes and hand a volume over. A manager forwards requests to any
+/// node; other daemons respond only for their own server.
 public record CarryCalls(VolumeCarrier local, Swarm swarm) {
     private static final String MINIMUM_RELEASE = "0.3.0";
     private static final Duration NODE_TIMEOUT = Duration.ofSeconds(45);
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
+    /// Registers `GET /panal/docker/volumes` and `POST /panal/volumes/{name}/carry`.
     public void routes(Router router) {
         router.on(
                         "GET",
@@ -69,7 +71,8 @@ public record CarryCalls(VolumeCarrier local, Swarm swarm) {
                 .toList();
     }
 
-    /// Lists the plain containers that a node has on Panal's overlays, which the way back would cut off.
+    /// Lists the name and network of a node's standalone containers on Panal's overlays. A migration back to
+    /// Docker would disconnect these containers.
     private static List<?> listGuests(View view, Node node) {
         return view.guestsOn(node.id()).stream()
                 .map(guest -> Map.of(
@@ -87,6 +90,9 @@ public record CarryCalls(VolumeCarrier local, Swarm swarm) {
                 .toList();
     }
 
+    /// Builds one node's JSON entry for the listing of Docker's volumes and containers.
+    ///
+    /// @param guests the node's standalone containers on Panal's overlays
     private static Object toNodeJson(String id, String hostname, VolumeCarrier.Response response, List<?> guests) {
         return Map.of(
                 "NodeID", id,
@@ -154,8 +160,10 @@ public record CarryCalls(VolumeCarrier local, Swarm swarm) {
         return result;
     }
 
-    /// Lets a deployment follow at once. The volume has changed sides whatever the leader says, and a swarm with
-    /// older nodes refuses the question.
+    /// Waits up to 30 s until the leader has recorded a handover, so that a deployment can follow at once.
+    ///
+    /// The outcome is ignored: the volume has changed sides anyway, and a swarm with older nodes rejects the
+    /// command.
     private void awaitLeader(Command command) throws IOException, InterruptedException {
         Deadline end = Deadline.after(LEADER_TIMEOUT);
         while (swarm.submit(command) instanceof Response.Conflict && !end.isOver()) {

@@ -34,11 +34,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Passes requests about the cluster to [ClusterApi], and its commands to the leader.
+/// Passes cluster requests to [ClusterApi], and submits the resulting commands to the leader.
 public final class ClusterCalls {
     private static final String ID_ALPHABET = "0123456789abcdefghijklmnopqrstuvwxyz";
     private static final int ID_LENGTH = 25;
-    /// Each takes milliseconds, and a service may publish thousands.
+    /// Limits the published ports that are checked for conflicts. Each check takes milliseconds, and a service may
+    /// publish thousands of ports.
     private static final int CHECKED_PORTS_MAX = 10;
 
     private final Swarm swarm;
@@ -50,6 +51,8 @@ public final class ClusterCalls {
     private final MovedTags tags;
     private final ManagerDigests digests;
 
+    /// Creates the cluster endpoints, with the components that resolve local networks and image digests in service
+    /// specs.
     public ClusterCalls(Swarm swarm, LocalNetworks local, MovedTags tags, ManagerDigests digests) {
         this.digests = digests;
         this.swarm = swarm;
@@ -66,6 +69,7 @@ public final class ClusterCalls {
         return name.toString();
     }
 
+    /// Registers every cluster operation for which no other class has registered a route.
     public void routes(Router router) {
         Stream.of(Operation.values())
                 .filter(operation -> operation.place() == Operation.Place.CLUSTER)
@@ -73,8 +77,10 @@ public final class ClusterCalls {
                 .forEach(operation -> router.on(operation.method(), operation.pattern(), this::respond));
     }
 
+    /// Reads a request about the cluster, executes the request and sends the response. Responds with 404 if the
+    /// path does not match the authorized operation.
     public void respond(Call call) throws IOException {
-        // With an escaped slash, the cluster would read another route than the gate has judged.
+        // With an escaped slash, the cluster API would see a different route than the gate has authorized.
         if (Caller.current()
                 .operation()
                 .flatMap(operation -> operation.match(operation.method() + " " + call.path()))
@@ -87,9 +93,9 @@ public final class ClusterCalls {
         respond(call, userWork.run(() -> ServiceBodies.normalizeFieldNames(request)));
     }
 
-    /// Answers a request that may concern this host and the cluster.
+    /// Executes the cluster part of a request whose path concerns both this host and the cluster.
     ///
-    /// @param body the request's body, already read
+    /// @param body the request body, which the caller has already read
     public void respond(Call call, String body) throws IOException {
         respond(call, request(call, body));
     }
@@ -107,11 +113,10 @@ public final class ClusterCalls {
         }
     }
 
-    /// Creates an object without another round through the log to prove the lead. The leader checks the command
-    /// against its own state in any case.
+    /// Submits a create command without an extra Raft round trip to confirm leadership. The leader validates the
+    /// command against the current state in any case.
     ///
-    /// @return empty if no command was sent, because the request was refused, for a reason that may be out of
-    ///     date; or if the name that this node chose was taken
+    /// @return the response; empty if possibly stale state rejected the request, or the generated name was taken
     private Optional<ApiResult.HttpResult> tryCreateOnFastPath(Call call, ApiRequest request, View view) throws IOException {
         ApiRequest completed;
         try {
@@ -159,6 +164,8 @@ public final class ClusterCalls {
         }
     }
 
+    /// Adds the image digest and the caller's identity to a command, submits the command to the leader, and
+    /// appends this node's warnings.
     private Response submit(Command originalCommand, View view) throws IOException {
         Caller caller = Caller.current();
         Optional<Response> tooLarge =
@@ -191,6 +198,8 @@ public final class ClusterCalls {
                 warnings);
     }
 
+    /// Returns the deployment metadata with the caller's name, and with the caller as author if the swarm has
+    /// users.
     private static Deployment attributeToCaller(Optional<Deployment> requestedDeployment, View view) {
         Deployment deployment =
                 requestedDeployment.orElse(Deployment.NONE).withCaller(Caller.current().name());
@@ -200,7 +209,8 @@ public final class ClusterCalls {
                         Caller.current().name(), Caller.current().nonAdminUser().isPresent()));
     }
 
-    /// Warns of ports of the routing mesh that other programs have on this node; the service looks healthy anyway.
+    /// Returns a warning for each routing mesh port that another program uses on this node. The service would look
+    /// healthy despite the conflict.
     private static List<String> portConflictWarnings(List<PortConfig> ports) {
         return ports.stream()
                 .filter(port -> port.publishMode() == PortConfig.PublishMode.INGRESS

@@ -19,9 +19,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import tools.jackson.databind.node.ObjectNode;
 
-/// `/panal/invitations`: lets hosts without Panal download it from this manager and join. Docker has no such request.
+/// Handles `/panal/invitations`, through which a host can download Panal from this manager and join the swarm.
+/// Docker has no such endpoint.
 public final class InvitationCalls implements AutoCloseable {
-    /// Program of the Debian package that packs Panal.
+    /// The program, installed by the Debian package, that rebuilds the package from the installed files.
     private static final Path PACKER = Path.of("/usr/lib/panal/pack");
 
     private static final Path PACKAGE_CACHE = Path.of("/var/cache/panal/packages");
@@ -31,11 +32,15 @@ public final class InvitationCalls implements AutoCloseable {
     private final Swarm swarm;
     private final Invitations invitations;
 
+    /// Creates the endpoints with no open invitation.
+    ///
+    /// @param firewall the callback that opens an invitation's port in the host firewall
     public InvitationCalls(Swarm swarm, NodeListeners firewall) {
         this.swarm = swarm;
         invitations = new Invitations(PACKER, PACKAGE_CACHE, this::ticket, firewall);
     }
 
+    /// Registers the endpoints that open and revoke invitations.
     public void routes(Router router) {
         router.on("POST", "/panal/invitations", this::open).on("DELETE", "/panal/invitations", this::revoke);
     }
@@ -65,6 +70,8 @@ public final class InvitationCalls implements AutoCloseable {
         JsonBodies.respondEmpty(call, 204);
     }
 
+    /// Returns this manager's address and the current join token for a role. Fails with 503 if this node is not a
+    /// manager.
     private JoinTicket ticket(NodeRole role) throws HttpRefusal {
         if (!(swarm.standing() instanceof SwarmStanding.Manager manager)) {
             throw new HttpRefusal(503, swarm.standing().refusal().orElse("This node is not a manager."));

@@ -13,26 +13,30 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/// Tells the leader which image this manager has under a tag that a service names without a digest.
+/// Adds to service commands the digest that this manager has for an image tag, if the spec has no digest.
 ///
-/// The spec stays as its client sent it, and the nodes ask the registry. This manager asks it only with a login
-/// and without such an image: once the login has expired, nodes get the image from each other by that digest.
+/// The spec stays unchanged, and nodes still query the registry. The manager queries the registry only if the
+/// request has credentials and the image is not local. After the credentials expire, nodes use the digest to fetch
+/// the image from each other.
 public final class ManagerDigests {
     private final Store store;
     private final MovedTags.Digests registries;
 
+    /// Creates a resolver that tries the local image store first, and then the registries.
     public ManagerDigests(Store store, MovedTags.Digests registries) {
         this.registries = registries;
         this.store = store;
     }
 
-    /// The images of this host.
+    /// Looks up digests in this host's image store.
     @FunctionalInterface
     public interface Store {
+        /// Returns the digest of the local image with the given tag, or empty if there is no such image.
         Optional<String> digestOf(Reference tag) throws IOException;
     }
 
-    /// Leaves commands about other things unchanged.
+    /// Returns a service create or update command with this manager's image digest. Returns other commands
+    /// unchanged.
     Command addDigest(Command command) throws IOException {
         if (command instanceof Command.CreateService create) {
             return create.withManagerDigest(resolveDigest(imageOf(create.spec()), create.registryAuth()));
@@ -42,7 +46,10 @@ public final class ManagerDigests {
                 : command;
     }
 
-    /// On Docker, an image without a registry has no digest, so a forced update deploys its newest build.
+    /// Warns if a forced update keeps a pinned digest although this manager has a different image under the tag.
+    ///
+    /// Docker users expect otherwise: there, an image without a registry has no digest, so a forced update deploys
+    /// the newest build.
     List<String> warnings(Command command, View view) throws IOException {
         if (!(command instanceof Command.UpdateService update)) {
             return List.of();
@@ -66,6 +73,8 @@ public final class ManagerDigests {
         return spec.taskTemplate().image();
     }
 
+    /// Returns the digest for an image tag, or an empty string if the reference is already pinned or cannot be
+    /// resolved.
     private String resolveDigest(String image, String registryAuth) throws IOException {
         try {
             Reference name = Reference.parse(image);

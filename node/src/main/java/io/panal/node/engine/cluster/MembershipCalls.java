@@ -24,7 +24,8 @@ import java.util.regex.Pattern;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// `/swarm/init`, `join`, `leave` and `unlock`: the requests that change this node's membership, not the swarm.
+/// Handles `/swarm/init`, `join`, `leave` and `unlock`, which change this node's membership rather than the
+/// cluster state.
 public final class MembershipCalls {
     private static final int DEFAULT_SUBNET_PREFIX = 24;
     private static final int VXLAN_PORT = 4789;
@@ -38,11 +39,15 @@ public final class MembershipCalls {
     private final Swarm swarm;
     private final PreviousSwarmNetworks networks;
 
+    /// Creates the membership endpoints.
+    ///
+    /// @param networks the cleanup of swarm networks that runs after this node leaves
     public MembershipCalls(Swarm swarm, PreviousSwarmNetworks networks) {
         this.networks = networks;
         this.swarm = swarm;
     }
 
+    /// Registers `init`, `join`, `leave` and `unlock` under `/swarm`.
     public void routes(Router router) {
         router.on("POST", "/swarm/init", this::init)
                 .on("POST", "/swarm/join", this::join)
@@ -66,6 +71,8 @@ public final class MembershipCalls {
         JsonBodies.respondJson(call, 200, swarm.init(new Swarm.Init(addresses(body), addressing, isForced, settings(body))));
     }
 
+    /// Returns whether the request explicitly sets a data path port or address pool that differs from the swarm's
+    /// current value.
     private static boolean changesAddressing(ObjectNode body, Cluster.Addressing requested, Cluster.Addressing current) {
         return (body.path("DataPathPort").asInt(0) != 0 && requested.dataPathPort() != current.dataPathPort())
                 || (!body.path("DefaultAddrPool").isEmpty()

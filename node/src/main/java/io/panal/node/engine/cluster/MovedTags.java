@@ -20,11 +20,11 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Adds the image's digest to `docker service update --image` of the client 29, which does not ask for it
+/// Pins the image digest for `docker service update --image` from Docker CLI 29, which fails to resolve the digest
 /// (docker/cli#7302).
 ///
-/// That client sends the same request with and without `--no-resolve-image`. So the service decides: one with a
-/// digest gets the new digest, and one without stays without.
+/// That client sends the same request with and without `--no-resolve-image`. So a service that already has a
+/// digest gets the new digest, and a service without a digest stays unpinned.
 public final class MovedTags {
     private static final String AFFECTED_USER_AGENT = "Docker-Client/29.";
     private static final Pattern SERVICE_UPDATE_PATH = Pattern.compile("/services/([^/]+)/update");
@@ -32,24 +32,30 @@ public final class MovedTags {
 
     private final Digests digests;
 
+    /// Creates the workaround with the given resolver for image digests.
     public MovedTags(Digests digests) {
         this.digests = digests;
     }
 
-    /// Finds the image that a name means now.
+    /// Resolves an image reference to the current digest.
     @FunctionalInterface
     public interface Digests {
-        /// @param registryAuth the credentials as in the header `X-Registry-Auth`
+        /// Returns the digest and platforms to which an image reference currently points.
+        ///
+        /// @param registryAuth the credentials, in the format of the `X-Registry-Auth` header
         /// @throws HttpRefusal if there is no such image
         Puller.Resolved resolve(Reference name, String registryAuth) throws IOException;
     }
 
-    /// @param warnings warnings for the client's user
+    /// A request whose image may have been pinned to a digest.
+    ///
+    /// @param warnings the messages for the user if the digest could not be resolved
     record PinResult(ApiRequest request, List<String> warnings) {}
 
-    /// Leaves all other requests unchanged, including invalid ones.
+    /// Adds the image digest to a service update from Docker CLI 29. Returns all other requests unchanged,
+    /// including invalid requests.
     ///
-    /// @param userAgent the header `User-Agent`
+    /// @param userAgent the `User-Agent` header
     PinResult pinIfNeeded(ApiRequest request, String userAgent, View view) throws IOException {
         var unchanged = new PinResult(request, List.of());
         Optional<Service> service = userAgent.startsWith(AFFECTED_USER_AGENT) ? findUpdatedService(request, view) : Optional.empty();
@@ -68,6 +74,7 @@ public final class MovedTags {
         }
     }
 
+    /// Returns the service that a request updates, or empty for rollbacks and all other requests.
     private static Optional<Service> findUpdatedService(ApiRequest request, View view) {
         Matcher update = SERVICE_UPDATE_PATH.matcher(request.path());
         boolean isUpdate = request.method().equals("POST")
@@ -76,6 +83,8 @@ public final class MovedTags {
         return isUpdate ? view.services().find(new Id<>(update.group(1))) : Optional.empty();
     }
 
+    /// Returns the update request with the new image's digest and platforms, if the service's previous image had a
+    /// digest.
     private ApiRequest pinImage(ApiRequest request, Service service, View view)
             throws IOException, InvalidReferenceException {
         JsonNode spec = Codec.JSON.parse(request.body().getBytes(StandardCharsets.UTF_8));
@@ -101,7 +110,8 @@ public final class MovedTags {
                 request.method(), request.path(), request.query(), spec.toString(), request.registryAuth());
     }
 
-    /// `docker stack deploy` changes this label with the image, and still asks for digests if its user wants them.
+    /// Returns whether an update comes from `docker stack deploy`, which changes the stack image label together
+    /// with the image. That command still resolves digests on request.
     private static boolean isStackDeploy(JsonNode spec, Service service) {
         return !spec.path("Labels")
                 .path(STACK_IMAGE_LABEL)
@@ -109,7 +119,7 @@ public final class MovedTags {
                 .equals(service.spec().labels().getOrDefault(STACK_IMAGE_LABEL, ""));
     }
 
-    /// Replaces the former image's platforms, as other clients do.
+    /// Replaces the previous image's platforms in the task's placement, as other clients do.
     private static void setPlatforms(ObjectNode task, List<Platform> platforms) {
         if (platforms.isEmpty()) {
             return;

@@ -18,18 +18,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
 
-/// `GET /panal/proxies?requests=N`: asks each node that is up whether it serves the routes, whether its tasks
-/// listen on their ports, and for the last N lines of its access log. Docker has no such request.
+/// Handles `GET /panal/proxies?requests=N`. Reports for each ready node whether the HTTP proxy serves the routes,
+/// whether the tasks listen on their ports, and the last N access log lines. Docker has no such endpoint.
 public record ProxyCalls(Swarm swarm, NodeProxies proxies) {
-    /// For all nodes together.
+    /// The time limit for collecting the proxy reports of all nodes.
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    /// The limit for all nodes together, so that a large swarm's answer fits into a manager's memory.
+    /// Limits the access log lines of all nodes combined, so that the response for a large swarm fits into the
+    /// manager's memory.
     private static final int REQUESTS_MAX = 10_000;
 
+    /// The status of a node's HTTP proxy in the response.
+    ///
+    /// @param problem the error message; empty if the proxy works
+    /// @param closedPorts the ports on which tasks do not listen
+    /// @param requests the last access log lines
     private record NodeProxyStatus(
             String hostname, String problem, List<NodeProxies.ClosedPort> closedPorts, List<String> requests) {}
 
+    /// Registers the endpoint `GET /panal/proxies`.
     public void routes(Router router) {
         router.on("GET", "/panal/proxies", this::list);
     }

@@ -15,9 +15,9 @@ import java.util.Arrays;
 import java.util.Set;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Another node's answer, checked against what its request allows, because that node may be compromised.
+/// Validates another node's response to a relayed request, because that node may be compromised.
 ///
-/// The client gets a response that this manager writes: no other status, media type or header can reach it.
+/// This manager writes the client's response, so no unexpected status, media type or header can reach the client.
 ///
 /// @param action the last segment of the request's path
 record RelayedResponse(ParsedResponse response, String action) {
@@ -26,11 +26,14 @@ record RelayedResponse(ParsedResponse response, String action) {
     private static final int JSON_BYTES_MAX = 4 << 20;
     private static final int FRAME_HEADER_BYTES = 8;
     private static final int FRAME_LENGTH_OFFSET = 4;
-    /// A node's frames have at most 64 KiB; clients allocate what a frame announces.
+    /// Limits a frame of a multiplexed stream, because clients allocate the announced length. Legitimate frames
+    /// have at most 64 KiB.
     private static final int FRAME_BYTES_MAX = 1 << 20;
 
-    /// @throws HttpRefusal with the node's reason, if it has refused the request
-    /// @throws IOException if the request allows no such answer
+    /// Verifies that the status, media type and headers are valid for the request.
+    ///
+    /// @throws HttpRefusal with the node's message, if the node rejected the request
+    /// @throws IOException if the response does not fit the request
     void validate() throws IOException {
         int status = response.status();
         if (ERROR_STATUSES.contains(status)) {
@@ -56,14 +59,14 @@ record RelayedResponse(ParsedResponse response, String action) {
         return response.header("Content-Type");
     }
 
-    /// Whether the connection now carries a process's streams.
+    /// Returns whether the connection now carries the stdin and output streams of an attach or exec.
     boolean isDuplex() {
         return (action.equals("attach") || action.equals("start")) && !contentType().isEmpty();
     }
 
-    /// Reads an answer that names an object. Clients use that id in their next requests to this manager.
+    /// Parses the JSON response and validates the `Id` field, which clients use in later requests to this manager.
     ///
-    /// @param idPattern the pattern that the id must match
+    /// @param idPattern the regular expression that the ID must match
     ObjectNode readObjectWithId(String idPattern) throws IOException {
         ObjectNode object = parseJson(body());
         // Go ignores the case of names.
@@ -93,7 +96,7 @@ record RelayedResponse(ParsedResponse response, String action) {
         }
     }
 
-    /// Answers a client whose connection is not upgraded.
+    /// Sends the node's response to a client whose connection is not upgraded.
     void forwardTo(Exchange client) throws IOException {
         if (action.equals("archive") && !response.header(PATH_STAT_HEADER).isEmpty()) {
             client.responseHeader(PATH_STAT_HEADER, response.header(PATH_STAT_HEADER));
@@ -107,7 +110,8 @@ record RelayedResponse(ParsedResponse response, String action) {
         }
     }
 
-    /// Copies the body; [LogFrames] pass whole, so that an error can follow if the node is lost.
+    /// Copies the response body to the client. [LogFrames] are copied only whole, so that an error frame can
+    /// follow if the node disconnects.
     void copy(OutputStream client) throws IOException {
         boolean isFramed = contentType().equals(LogFrames.MULTIPLEXED);
         byte[] piece = new byte[isFramed ? 0 : 32 << 10];

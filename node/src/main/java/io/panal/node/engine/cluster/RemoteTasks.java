@@ -38,14 +38,14 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// Lets clients of a manager use containers of tasks on other nodes: `docker exec`, `logs`, `top`, `stats`,
+/// Lets a manager's clients access task containers on other nodes, for `docker exec`, `logs`, `top`, `stats`,
 /// `inspect`, `cp` and `attach`.
 ///
-/// Forwards the request to the task's node, and what [RelayedResponse] allows of its answer to the client.
+/// Forwards the request to the task's node, and returns the response as validated by [RelayedResponse].
 public final class RemoteTasks {
     private static final System.Logger LOG = System.getLogger(RemoteTasks.class.getName());
 
-    /// Marks a request that needs the role deploy, from a user who is no administrator.
+    /// The header that marks a relayed request that comes from a non-admin user and requires the `deploy` role.
     private static final String DEPLOYER_HEADER = Caller.DEPLOYER_HEADER;
 
     private static final int EXEC_INSTANCES_MAX = 1000;
@@ -54,8 +54,9 @@ public final class RemoteTasks {
     private final ContainerLookup containers;
     private final Swarm swarm;
     private final NodeEngines engines;
+    /// The per-node locks that allow only a single response from each node to be parsed at a time.
     private final Map<Id<Node>, ReentrantLock> parseLocks = new ConcurrentHashMap<>();
-    /// The commands that were created through this manager.
+    /// The most recent exec instances that were created through this manager, by exec ID.
     private final Map<String, RemoteExec> execInstances = new LinkedHashMap<>() {
         @Override
         protected boolean removeEldestEntry(Map.Entry<String, RemoteExec> eldest) {
@@ -63,19 +64,27 @@ public final class RemoteTasks {
         }
     };
 
+    /// Creates a relay that finds tasks in the swarm's state, and reaches other nodes through `engines`.
     public RemoteTasks(ContainerLookup containers, Swarm swarm, NodeEngines engines) {
         this.containers = containers;
         this.swarm = swarm;
         this.engines = engines;
     }
 
-    /// @param container empty for a request about a command
+    /// The node and URL to which a request is relayed.
+    ///
+    /// @param container the container ID; empty for a request about an exec instance
+    /// @param target the path and query on that node
     private record Destination(Id<Node> node, String container, String target) {}
 
-    /// @param streamFailure why its streams were cut, if they were
+    /// An exec instance that was created on a task's node through this manager.
+    ///
+    /// @param creator the non-admin user who created the instance; empty for an administrator
+    /// @param streamFailure the error message if the connection broke during the execution
     private record RemoteExec(Id<Node> node, Optional<User> creator, Optional<String> streamFailure) {}
 
-    /// Whether another node's request is about a task's container on this node; other requests are refused.
+    /// Returns whether a request relayed by a manager is a task operation and does not name a standalone
+    /// container. The caller rejects other requests.
     public boolean isAboutTask(Call call) {
         return isTaskOperation()
                 && Optional.ofNullable(call.names().get("name"))
@@ -84,7 +93,8 @@ public final class RemoteTasks {
                         .isEmpty();
     }
 
-    /// The manager has judged the spec, but only this node knows the options of a volume that was made beforehand.
+    /// Rejects a non-admin user's relayed request with 403 if the container has a volume with driver options. The
+    /// manager has validated the spec, but only this node can see the options of a pre-existing volume.
     public void requireOpenToCaller(Call call) throws IOException {
         if (call.exchange().header(DEPLOYER_HEADER).isEmpty() || !call.names().containsKey("name")) {
             return;
@@ -104,11 +114,11 @@ public final class RemoteTasks {
                 .isPresent();
     }
 
-    /// Answers a request about a task's container on another node. That of a user who is no administrator always
-    /// goes to the node of the task that the gate has judged, even if that is this one.
+    /// Relays a request about a task's container to the task's node. A non-admin user's request is always relayed
+    /// to the node of the authorized task, even if that is this node.
     ///
     /// @return false if the request is about something else
-    /// @throws HttpRefusal if the task's node does not answer
+    /// @throws HttpRefusal if the task's node does not respond
     public boolean respond(Call call) throws IOException {
         Exchange exchange = call.exchange();
         Optional<Destination> destination =
@@ -131,6 +141,7 @@ public final class RemoteTasks {
         return true;
     }
 
+    /// Returns the request body, after rejecting a privileged exec by a non-admin user.
     private static InputStream checkedBody(Call call) throws IOException {
         Optional<User> user = Caller.current().nonAdminUser();
         if (user.isEmpty() || !Caller.current().operation().equals(Optional.of(Operation.CONTAINER_EXEC))) {
@@ -150,7 +161,10 @@ public final class RemoteTasks {
         return exchange.path().endsWith("/json");
     }
 
-    /// @param isInspection `docker inspect` looks for another kind of object only after a 404
+    /// Opens a stream to a node's Engine API, or fails with 503.
+    ///
+    /// @param isInspection whether to fail with 404 instead, because only then `docker inspect` tries other kinds
+    ///     of objects
     private ByteStream connect(Id<Node> node, boolean isInspection) throws IOException, InterruptedException {
         try {
             return engines.connect(node);
@@ -170,7 +184,7 @@ public final class RemoteTasks {
         if (user.isPresent() && !known.flatMap(RemoteExec::creator).equals(user)) {
             throw new HttpRefusal(404, "No such exec instance: " + call.name("id"));
         }
-        // The client takes its status from this answer, and takes a command that still runs for a success.
+        // The client reads the exit code from this response, and treats a still running exec as a success.
         Optional<String> breakage = known.flatMap(RemoteExec::streamFailure);
         if (breakage.isPresent()) {
             throw new HttpRefusal(503, breakage.get());
@@ -178,6 +192,7 @@ public final class RemoteTasks {
         return known.map(command -> new Destination(command.node(), "", rewriteTarget(call, call.name("id"))));
     }
 
+    /// Returns the request's path and query with the given ID in place of the client's name for the object.
     private static String rewriteTarget(Call call, String id) {
         return "/v" + call.version()
                 + Caller.current().operation().orElseThrow().path(id)
@@ -206,8 +221,8 @@ public final class RemoteTasks {
                 found.task().nodeId().orElseThrow(), found.container(), rewriteTarget(call, found.container())));
     }
 
-    /// Sends the request with the container's id in place of its name. The body is sent in chunks, because its
-    /// length may be unknown.
+    /// Sends the client's request to the node, with the container ID in place of the name. The body is chunked,
+    /// because the length may be unknown.
     private static void sendRequest(Exchange exchange, String target, InputStream body, ByteStream stream)
             throws IOException, InterruptedException {
         boolean isUpgrade = exchange.header("Upgrade").isPresent();
@@ -264,9 +279,10 @@ public final class RemoteTasks {
         }
     }
 
-    /// Checks one answer of a node at a time, because parsing takes many times its size.
+    /// Validates a node's response under a per-node lock, because parsing needs many times the response's size in
+    /// memory.
     ///
-    /// @return the body for the client, if the answer names an object
+    /// @return the JSON body for the client, for an exec creation or a container inspection
     private Optional<byte[]> validateResponse(RelayedResponse response, Destination destination) throws IOException {
         ReentrantLock lock = parseLocks.computeIfAbsent(destination.node(), _ -> new ReentrantLock());
         try {
@@ -301,7 +317,7 @@ public final class RemoteTasks {
                 throw gone;
             } catch (IOException | RuntimeException broken) {
                 String reason = recordBrokenConnection(call, node, broken);
-                // A terminal's stream cannot say it.
+                // A raw terminal stream has no way to carry an error.
                 if (response.contentType().equals(LogFrames.MULTIPLEXED)) {
                     new LogFrames(client.output(), false).fail(reason);
                 }
@@ -311,7 +327,7 @@ public final class RemoteTasks {
         }
     }
 
-    /// Closing the stream before the node's end would abort it.
+    /// Waits until the node ends the stream, because closing earlier would abort the stream.
     private static void awaitEnd(ByteStream stream) {
         try {
             var _ = receive(stream);
@@ -324,7 +340,8 @@ public final class RemoteTasks {
         return Interrupts.callOrFail(stream::receive, "context canceled");
     }
 
-    /// If the client leaves, the relay ends when the node has the input that the client sent before.
+    /// Starts the thread that forwards the client's stdin to the node. If the client disconnects, the relay ends
+    /// only after the earlier input has been delivered.
     private static Thread startInput(Exchange exchange, Duplex client, ByteStream stream, boolean isUpgraded) {
         Thread handler = Thread.currentThread();
         exchange.setDisconnectListener(() -> {});
@@ -334,7 +351,9 @@ public final class RemoteTasks {
         });
     }
 
-    /// @return the message for the client
+    /// Logs that the connection to a node broke, and marks a started exec instance as failed.
+    ///
+    /// @return the error message for the client
     private String recordBrokenConnection(Call call, Id<Node> node, Exception broken) {
         String reason = "the output is incomplete, because the connection to node %s broke: %s; see `docker node ls`"
                 .formatted(node, broken.getMessage());
@@ -347,7 +366,8 @@ public final class RemoteTasks {
         return reason;
     }
 
-    /// A node that could name another node's command would get that command's input.
+    /// Records the node of a new exec instance. Rejects a duplicate ID, with which a compromised node could
+    /// capture the input of another node's exec.
     private void registerExec(String id, Id<Node> node) throws IOException {
         synchronized (execInstances) {
             if (execInstances.putIfAbsent(id, new RemoteExec(node, Caller.current().nonAdminUser(), Optional.empty())) != null) {
@@ -356,9 +376,10 @@ public final class RemoteTasks {
         }
     }
 
-    /// Passes on what the client sends after its request.
+    /// Forwards the bytes that the client sends after the request.
     ///
-    /// Without an upgrade, that may be its next request to this manager, perhaps with a secret.
+    /// Without a protocol upgrade, aborts instead: the bytes may be the client's next request to this manager, and
+    /// may contain a secret.
     private static void sendInput(InputStream input, ByteStream stream, boolean isUpgrade) {
         try {
             byte[] piece = new byte[CHUNK_BYTES];

@@ -32,14 +32,16 @@ import java.util.stream.Gatherers;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// The requests about pinned volumes that must ask a repository or other nodes. `restore` and `adopt` answer with
-/// the `ID` of their transfer.
+/// Handles the pinned volume endpoints that query a backup repository or other nodes. `restore` and `adopt`
+/// respond with the `ID` of the resulting transfer.
 public record RestoreCalls(Swarm swarm, Restic.Setup setup) {
-    /// A node sets the volumes of one transfer aside one after the other.
+    /// The maximum time between retired volume copies that count as consistent with each other. A node retires the
+    /// volumes of a transfer sequentially.
     private static final Duration SAME_TRANSFER_TOLERANCE = Duration.ofMinutes(1);
 
     private static final int CONCURRENT_NODE_QUERIES_MAX = 32;
 
+    /// Registers `snapshots`, `copies`, `restore` and `adopt` under `/panal/volumes/{name}`.
     public void routes(Router router) {
         router.on("GET", "/panal/volumes/{name}/snapshots", call -> BackupCalls.respond(call, () -> listSnapshots(call)))
                 .on(
@@ -78,7 +80,8 @@ public record RestoreCalls(Swarm swarm, Restic.Setup setup) {
                         .toList());
     }
 
-    /// `with` names further volumes, as `NAME` or `NAME=SNAPSHOT` between commas. `Others` answers for them.
+    /// Selects a snapshot of a volume, and submits the restore to the leader. The parameter `with` lists further
+    /// volumes as comma-separated `NAME` or `NAME=SNAPSHOT`, which the response reports in `Others`.
     private Object restore(Call call) throws IOException, InterruptedException {
         String name = call.name("name");
         String source =
@@ -105,6 +108,7 @@ public record RestoreCalls(Swarm swarm, Restic.Setup setup) {
         return first.response();
     }
 
+    /// The restore request for a volume, and the JSON that describes the selected snapshot to the client.
     private record PlannedRestore(VolumeRequest.Restore request, ObjectNode response) {}
 
     private static PlannedRestore plan(VolumeSnapshots repository, String source, String snapshot, boolean isAlone)
@@ -133,7 +137,7 @@ public record RestoreCalls(Swarm swarm, Restic.Setup setup) {
         }
     }
 
-    /// `Silent` names the nodes that could not be asked.
+    /// Lists the copies of a volume on all nodes. The field `Silent` names the nodes that could not be queried.
     private Object listCopies(String name) throws IOException {
         View view = swarm.view();
         ObjectNode response = JsonBodies.object();
@@ -162,7 +166,9 @@ public record RestoreCalls(Swarm swarm, Restic.Setup setup) {
                 .put("WrittenAt", Codec.formatInstant(copy.writtenAt()));
     }
 
-    /// @return empty if the node does not answer
+    /// Queries a node for the local copies of a volume.
+    ///
+    /// @return empty if the node is down, does not respond or reports an error
     private Optional<List<VolumeInquiries.Copy>> copiesOn(Node node, String name) {
         try {
             return node.isDown()
@@ -178,6 +184,8 @@ public record RestoreCalls(Swarm swarm, Restic.Setup setup) {
         }
     }
 
+    /// Makes a copy on a node the volume's current data, together with matching copies of the service's other
+    /// volumes unless `only` is set.
     private Object adopt(Call call) throws IOException {
         View view = swarm.view();
         String name = call.name("name");

@@ -22,7 +22,7 @@ import java.util.random.RandomGenerator;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Completes a service's spec with what only this host knows, before a manager reads it.
+/// Completes the service spec in a request with host-specific data, before the cluster API parses the spec.
 final class ServiceBodies {
     private static final String SERVICES_PATH = "/services/";
 
@@ -34,9 +34,11 @@ final class ServiceBodies {
         this.local = local;
     }
 
-    /// Writes the names in a service's spec as the API does, so that all later steps find them.
+    /// Rewrites the field names of a service spec to the API's canonical spelling, so that later steps find the
+    /// fields.
     ///
-    /// Leaves other requests unchanged, and invalid ones, which [io.panal.core.api.ClusterApi] refuses.
+    /// Returns other requests unchanged, as well as invalid requests, which [io.panal.core.api.ClusterApi]
+    /// rejects.
     static ApiRequest normalizeFieldNames(ApiRequest request) {
         if (!hasSpec(request) || SyntaxErrors.find(request.body()).isPresent()) {
             return request;
@@ -55,7 +57,8 @@ final class ServiceBodies {
                 && (request.path().equals(SERVICES_PATH + "create") || request.path().endsWith("/update"));
     }
 
-    /// Leaves other requests, and bodies that are not JSON, unchanged.
+    /// Gives an unnamed new service a random name, and replaces host-local network IDs with names. Returns other
+    /// requests and malformed bodies unchanged.
     ApiRequest completeSpec(ApiRequest request, View view) throws HttpRefusal {
         if (!hasSpec(request)) {
             return request;
@@ -79,7 +82,7 @@ final class ServiceBodies {
         }
     }
 
-    /// Gives a service without a name a random one, as Docker does.
+    /// Gives an unnamed service a random unused name, as Docker does, and returns whether the spec changed.
     private boolean addName(ObjectNode spec, View view) {
         if (!spec.path("Name").asString("").isEmpty()) {
             return false;
@@ -93,8 +96,8 @@ final class ServiceBodies {
         return true;
     }
 
-    /// Whether the leader has refused the name that [#completeSpec] chose, because another request took it
-    /// meanwhile. Nothing was created then, so the request can be completed and sent again.
+    /// Returns whether the leader rejected the name that [#completeSpec] generated, because a concurrent request
+    /// took the name. Nothing was created, so the request can be retried with a new name.
     static boolean isGeneratedNameTaken(ApiRequest original, ApiRequest completed, Response response) {
         return response instanceof Response.NameTaken
                 && name(original).isEmpty()
@@ -108,7 +111,11 @@ final class ServiceBodies {
                 .asString("");
     }
 
-    /// `host` and `bridge` have a different id on each host, so their ids are replaced by names.
+    /// Replaces a host-local network ID with the network's name, because `host` and `bridge` have a different ID
+    /// on each host.
+    ///
+    /// @return whether the target was replaced
+    /// @throws HttpRefusal if the network cannot be used with services
     private boolean replaceNetworkId(ObjectNode network, View view) throws HttpRefusal {
         String target = network.path("Target").asString("");
         if (Lookup.findNetwork(view, target).isPresent()) {

@@ -44,7 +44,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/// `/services/X/logs` and `/tasks/X/logs`: the logs of many tasks in one stream.
+/// Handles `/services/{id}/logs` and `/tasks/{id}/logs`, merging the logs of many tasks into a single stream.
 public final class ServiceLogCalls {
     private static final Logger LOG = System.getLogger(ServiceLogCalls.class.getName());
     private static final String INCOMPLETE_LOGS_MESSAGE =
@@ -55,13 +55,20 @@ public final class ServiceLogCalls {
     private final Swarm swarm;
     private final TaskLogs logs;
 
+    /// The logs that a request selects.
+    ///
+    /// @param holders the nodes that retain logs of removed tasks
+    /// @param tasks the function that selects the existing tasks from a cluster state
     private record LogSources(View view, List<Holder> holders, Function<View, Collection<Task>> tasks) {}
 
+    /// Creates the log endpoints, which find tasks in the swarm's state and read through `logs`.
     public ServiceLogCalls(Swarm swarm, TaskLogs logs) {
         this.swarm = swarm;
         this.logs = logs;
     }
 
+    /// Registers the log endpoints for services, tasks and removed services. Also serves task inspection, so that
+    /// removed tasks with retained logs can be found.
     public void routes(Router router, ClusterCalls cluster) {
         router.on("GET", "/services/{id}/logs", this::streamServiceLogs).on("GET", "/tasks/{id}/logs", this::streamTaskLogs);
         router.on("GET", Operation.SERVICE_REMOVED_LOGS.pattern(), this::streamRemovedServiceLogs);
@@ -76,6 +83,7 @@ public final class ServiceLogCalls {
         });
     }
 
+    /// Finds the requested task among the removed tasks with retained logs, if visible to the caller.
     private Optional<LogHolders.ServedTask> findRemovedTask(Call call) {
         View view = swarm.localView().orElse(View.EMPTY);
         return logs.keptLogSearch()
@@ -134,7 +142,8 @@ public final class ServiceLogCalls {
         return swarm.view();
     }
 
-    /// `tail` must be a number or `all`; for containers' logs, any word means all.
+    /// Rejects a `tail` value that is neither a non-negative number nor `all`. Container logs differ: there, any
+    /// word means all.
     static void validateTail(String tail) throws HttpRefusal {
         if (tail.matches("-[0-9]{1,18}")) {
             throw new HttpRefusal(400, "negative tail values not supported");
@@ -153,6 +162,7 @@ public final class ServiceLogCalls {
         }
     }
 
+    /// Reads the selected logs concurrently, and in follow mode keeps polling for new tasks.
     private void readAllLogs(LogFrames frames, LogOptions options, LogSources requested)
             throws IOException, InterruptedException {
         MemoryOwner owner = MemoryOwner.current();
@@ -202,9 +212,10 @@ public final class ServiceLogCalls {
         return task.status().containerStatus().isPresent();
     }
 
-    /// Reports a log that cannot be read at the end of the output, or at once if the client follows the logs.
+    /// Streams a task's log to the client. A read failure is reported at the end of the output, or immediately in
+    /// follow mode.
     ///
-    /// @param missing receives the reason, by the task's node
+    /// @param missing the map that receives the error message, by node ID
     private void readTaskLog(Task task, LogFrames frames, LogOptions options, Map<String, String> missing) {
         Map<String, String> attributes = LogPlan.origin(task.nodeId().orElseThrow(), task.serviceId(), task.id());
         try (var memory = MemoryAccount.claim("the log readers")) {

@@ -34,10 +34,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// Backs up the swarm's state when a user asks, and on the leader by a schedule.
+/// Backs up the swarm's state on request, and on a schedule while this node is the leader.
 final class StateBackups implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(StateBackups.class.getName());
-    /// The labels, by the parameters of a request.
+    /// Maps each parameter of a backup request to the swarm label that stores the setting.
     private static final Map<String, String> LABEL_BY_PARAMETER = Map.of(
             "to", Label.BACKUP_TO.key(),
             "schedule", Label.BACKUP_SCHEDULE.key(),
@@ -51,7 +51,7 @@ final class StateBackups implements AutoCloseable {
     private final Restic.Setup setup;
     private final BuiltImages images;
 
-    /// Two restics must not work on one repository.
+    /// Serializes backups, because two restic processes must not use the same repository concurrently.
     private final ReentrantLock backupLock = new ReentrantLock();
 
     private final Thread scheduleThread = LastingThreads.virtual("swarm-backups").unstarted(this::runSchedule);
@@ -63,14 +63,16 @@ final class StateBackups implements AutoCloseable {
         scheduleThread.start();
     }
 
-    /// @param overrides settings that replace the swarm's. They are stored if they contain a schedule, which may
-    /// be empty
+    /// Backs up the swarm's state now.
+    ///
+    /// @param overrides the settings that replace the swarm's backup labels; stored only if `schedule` is
+    ///     included, even with an empty value
     BackupResult backUp(Map<String, String> overrides) throws IOException, InterruptedException {
         Instant began = Instant.now();
         View view = swarm.view();
         Map<String, String> labels = backupLabels(view);
         if (overrides.containsKey("to") && !overrides.get("to").equals(labels.get(Label.BACKUP_TO.key()))) {
-            // The rules of one repository must delete nothing in another.
+            // The retention rules of the previous repository must not delete snapshots in another repository.
             labels.clear();
         }
         LABEL_BY_PARAMETER.forEach((parameter, label) ->
@@ -119,13 +121,14 @@ final class StateBackups implements AutoCloseable {
         }
     }
 
-    /// @param secret a name; false if there is no such secret
+    /// Returns whether the backup repository in the named secret has a weak password. False if there is no such
+    /// secret.
     boolean hasWeakPassword(String secret) throws IOException {
         Optional<Secret> found = swarm.view().repositoryNamed(secret, Map.of());
         return found.isPresent() && Repository.of(found.get()).hasWeakPassword();
     }
 
-    /// Stores the end of a backup together with labels; an empty value removes one.
+    /// Stores a backup's outcome and label changes in the cluster state. An empty value removes the label.
     private void recordAttempt(Map<String, String> changes, Attempt backup) throws IOException {
         var nothing = new Command.FreshKeys(new Cluster.JoinTokens("", ""), Optional.empty(), Optional.empty());
         for (int attempt = 0; attempt < CLUSTER_UPDATE_ATTEMPTS; attempt++) {

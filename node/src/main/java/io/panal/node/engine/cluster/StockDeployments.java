@@ -9,18 +9,20 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
-/// Finds out which requests belong to one `docker stack deploy`. That client (20.10 to 29) lists the stack's
-/// services, and then writes each one of the file, all on one connection.
+/// Groups the requests of a single `docker stack deploy` into a deployment. The stock client (20.10 to 29) lists
+/// the stack's services and then writes each service of the file, all on the same connection.
 final class StockDeployments {
     private static final String STACK_LABEL = "com.docker.stack.namespace";
     private static final Pattern STACK_FILTER = Pattern.compile("\"" + Pattern.quote(STACK_LABEL) + "=([^\"]+)\"");
 
-    /// Marks a deployment that has removed a service; `--prune` then lists the services again.
+    /// The prefix in the connection's state that marks a deployment that has removed a service. With `--prune`,
+    /// the client then lists the services again.
     private static final String PRUNING_MARKER = "-";
 
     private StockDeployments() {}
 
-    /// Begins a deployment if the request lists the services of a stack. Only `stack rm` lists its secrets too.
+    /// Starts a deployment on the connection if the request lists a stack's services. A listing of the stack's
+    /// secrets cancels the deployment, because only `stack rm` lists secrets.
     static void trackListRequest(Call call, Supplier<String> newId) {
         if (!call.path().equals("/services") && !call.path().equals("/secrets")) {
             return;
@@ -33,7 +35,8 @@ final class StockDeployments {
         });
     }
 
-    /// Leaves commands about other things unchanged.
+    /// Tags a service create, update or remove command with the connection's current deployment. Returns other
+    /// commands unchanged.
     static Command addDeployment(Command command, Call call, View view) {
         if (command instanceof Command.RemoveService remove
                 && remove.deployment().isEmpty()) {

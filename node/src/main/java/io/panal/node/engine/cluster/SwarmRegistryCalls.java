@@ -14,25 +14,27 @@ import java.time.Duration;
 import java.util.Optional;
 import tools.jackson.databind.node.ObjectNode;
 
-/// `/panal/registry`: this node's part of the swarm's own registry. Docker has no such request; a label of the swarm
-/// enables the registry.
+/// Handles `/panal/registry`, this node's part of the swarm's built-in registry, which a swarm label enables.
+/// Docker has no such endpoint.
 public final class SwarmRegistryCalls {
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
     private final SwarmRegistry registry;
     private final Swarm swarm;
 
+    /// Creates the endpoints for this node's part of the built-in registry.
     public SwarmRegistryCalls(SwarmRegistry registry, Swarm swarm) {
         this.registry = registry;
         this.swarm = swarm;
     }
 
+    /// Registers the endpoints that report the registry's status and delete the stored images.
     public void routes(Router router) {
         router.on("GET", "/panal/registry", this::respondWithStatus).on("DELETE", "/panal/registry", this::clear);
     }
 
-    /// With `keeper`, waits until this node knows that the registry's images are kept on this node; an empty
-    /// `keeper` means that there is no registry.
+    /// Responds with the registry's status. With the `keeper` parameter, first waits until this node sees the
+    /// named node as the storage node; an empty value waits until the registry is disabled.
     private void respondWithStatus(Call call) throws IOException, InterruptedException {
         Optional<String> requested = call.query().first("keeper");
         SwarmRegistry.Status status = awaitStatus(requested);

@@ -18,9 +18,10 @@ import io.panal.node.usage.UsageReport;
 import java.io.IOException;
 import java.util.Optional;
 
-/// `/panal/usage`: processor and memory of the swarm, or of one `node`, `service` or `stack`, over the last hour.
-/// Also the load of a service that scales.
+/// Handles `/panal/usage`, the last hour's CPU and memory usage of the swarm or of a `node`, `service` or `stack`.
+/// Also reports the load of autoscaled services and the traffic of routes.
 public record UsageCalls(Swarm swarm, SwarmUsage usage, Diagnosis.Source leader) {
+    /// Registers the endpoints for resource usage, autoscaling status and HTTP traffic.
     public void routes(Router router) {
         router.on("GET", "/panal/usage", this::respondWithUsage);
         router.on("GET", "/panal/services/{id}/scaling", this::respondWithScalingStatus);

@@ -23,25 +23,29 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Lists the snapshots of volumes, and chooses those of a restore.
+/// Lists the backup snapshots of volumes, and selects the snapshots for a restore.
 ///
-/// Each node that has had a volume can write snapshots of it, with any time. So a restore takes the one that the
-/// log records.
+/// Any node that once had a volume can write snapshots with arbitrary timestamps. A restore therefore uses the
+/// snapshot recorded in the Raft log.
 ///
-/// @param requestedSecret the secret's name; if empty, that in the volume's labels
-/// @param reader the node that reads a directory; if empty, the volume's own, or else this one
+/// @param requestedSecret the name of the repository's secret; empty to use the volume's labels
+/// @param reader the node that reads a directory repository; if empty, the volume's node, or else this node
 record VolumeSnapshots(Swarm swarm, View view, Restic.Setup setup, String requestedSecret, Optional<Node> reader) {
-    /// In place of an id: the newest one of this swarm, whatever the log records.
+    /// The keyword, in place of a snapshot ID, that selects this swarm's newest snapshot regardless of the Raft
+    /// log.
     static final String LATEST = "latest";
 
-    /// @param newer a newer backup that the log does not know
+    /// The snapshot selected for a restore.
+    ///
+    /// @param newer a more recent snapshot that the Raft log does not record, if any
     record Choice(Backup backup, Optional<Backup> newer) {}
 
-    /// The secret that the volume's backups go to.
+    /// Returns the name of the secret that defines a volume's backup repository.
     String secretName(String volume) throws HttpRefusal {
         return secret(volume).spec().name();
     }
 
+    /// Returns the secret that defines the backup repository of the named volume.
     Secret secret(String name) throws HttpRefusal {
         if (!Volumes.isValidName(name)) {
             throw new HttpRefusal(400, "\"%s\" is no name for a volume".formatted(name));
@@ -55,7 +59,8 @@ record VolumeSnapshots(Swarm swarm, View view, Restic.Setup setup, String reques
         return view.repositoryNamed(secret, labels).orElseThrow(() -> new HttpRefusal(404, BackupRuns.missingRepositoryMessage(secret)));
     }
 
-    /// Oldest first.
+    /// Returns the snapshots of the named volume, oldest first. A directory repository is read on the node that
+    /// has the directory.
     List<Backup> list(String name) throws IOException, InterruptedException {
         Secret secret = secret(name);
         Optional<Volume> volume = view.volumeNamed(name);
@@ -73,15 +78,20 @@ record VolumeSnapshots(Swarm swarm, View view, Restic.Setup setup, String reques
         return response.backups();
     }
 
+    /// Returns the identifier with which this swarm tags snapshots.
     String author() {
         return view.cluster().map(Repositories::author).orElse("");
     }
 
+    /// Returns whether this swarm, or an ancestor of this swarm, made the snapshot.
     private boolean isOwn(Backup backup) {
         return Repositories.isAncestor(backup.author(), author());
     }
 
-    /// @param requested an id, [#LATEST], or empty for the last good backup
+    /// Selects the snapshot from which to restore a volume.
+    ///
+    /// @param requested a snapshot ID, [#LATEST], or empty for the last successful backup
+    /// @throws HttpRefusal if the snapshot is missing, or the implicitly selected backup has shrunk
     Choice choose(String name, String requested) throws IOException, InterruptedException {
         List<Backup> all = list(name);
         if (!requested.isEmpty() && !requested.equals(LATEST)) {
@@ -124,6 +134,7 @@ record VolumeSnapshots(Swarm swarm, View view, Restic.Setup setup, String reques
         return view.volumeNamed(name).flatMap(volume -> volume.backups().lastGood());
     }
 
+    /// Fails with 409 if a volume's last backup has shrunk, so that the user must select a snapshot explicitly.
     private void rejectIfShrunk(String name, String requestedVolume) throws HttpRefusal {
         if (lastSuccessfulBackup(name)
                 .flatMap(Volume.Outcome::size)
@@ -136,7 +147,10 @@ record VolumeSnapshots(Swarm swarm, View view, Restic.Setup setup, String reques
         }
     }
 
-    /// The snapshots that were made at the same moment as one of a volume, by the names of their volumes.
+    /// Returns the IDs of the snapshots of related volumes that were taken together with the given snapshot, by
+    /// volume name.
+    ///
+    /// @throws HttpRefusal if a related volume has no snapshot of the same moment
     Map<String, String> companions(String name, Backup backup) throws IOException, InterruptedException {
         Set<String> others = new TreeSet<>(backup.companions());
         if (!backup.method().equals("dump")) {
@@ -167,7 +181,8 @@ record VolumeSnapshots(Swarm swarm, View view, Restic.Setup setup, String reques
         return found;
     }
 
-    /// A companion without a label is saved where the volume is.
+    /// Returns the snapshot source for a related volume. A volume without a repository label is backed up to the
+    /// main volume's repository.
     private VolumeSnapshots forCompanion(String name, String other) throws HttpRefusal {
         boolean hasOwn = view.volumeNamed(other)
                 .filter(volume -> !VolumeSettings.of(volume).repository().isEmpty())

@@ -1,4 +1,5 @@
-/// Routes for the swarm: membership, requests that go to core, and containers of tasks on other nodes.
+/// Serves the swarm's API routes: membership, requests that `core` handles, and containers of tasks on other
+/// nodes.
 ///
 /// **Invariant:** decides nothing about the cluster.
 @NullMarked

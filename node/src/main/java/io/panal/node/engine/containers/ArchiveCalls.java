@@ -32,9 +32,9 @@ import java.util.Map;
 import java.util.Optional;
 import tools.jackson.databind.node.ObjectNode;
 
-/// `docker cp` and `docker export`: copies files of containers as archives.
+/// Handles `docker cp` and `docker export`, which transfer a container's files as tar archives.
 ///
-/// Accesses files with the container's root as the process's root, so that links cannot lead outside.
+/// Files are accessed with the container's root as the root directory, so that symlinks cannot lead outside.
 public final class ArchiveCalls {
     private static final String TAR_MEDIA_TYPE = "application/x-tar";
     private static final Map<TarEntry.Kind, Long> GO_FILE_TYPE_BITS = Map.of(
@@ -47,10 +47,12 @@ public final class ArchiveCalls {
 
     private final ContainerServices host;
 
+    /// Creates the archive endpoints for this host's containers.
     public ArchiveCalls(ContainerServices host) {
         this.host = host;
     }
 
+    /// Registers `/containers/{name}/archive` and `/containers/{name}/export`.
     public void routes(Router router) {
         router.on("GET", "/containers/{name}/archive", this::sendArchive)
                 .on("HEAD", "/containers/{name}/archive", this::respondWithStat)
@@ -73,7 +75,8 @@ public final class ArchiveCalls {
                         .formatted(call.query().text("path"), call.name("name")));
     }
 
-    /// A slash or a dot at the end requires a directory and follows a link.
+    /// Resolves the request's `path` in the container, or fails with 404. A trailing `/` or `/.` requires a
+    /// directory and follows a symlink.
     private static Path resolvePath(Call call) throws IOException {
         String path = requestedPath(call);
         Path plain = FileNames.path(path).normalize();
@@ -89,7 +92,8 @@ public final class ArchiveCalls {
         return follows ? plain.toRealPath() : plain;
     }
 
-    /// Facts about a file that `docker cp` needs before it copies, encoded for the header.
+    /// Returns a file's metadata as base64 JSON for the `X-Docker-Container-Path-Stat` header, which `docker cp`
+    /// reads before copying.
     private static String stat(Path file, String name) throws IOException {
         TarEntry entry = FileArchive.entry(file, name);
         ObjectNode node = JsonBodies.object();
@@ -102,7 +106,7 @@ public final class ArchiveCalls {
         return Base64.getEncoder().encodeToString(Codec.JSON.write(node));
     }
 
-    /// Returns the bits of Go's `os.FileMode`.
+    /// Converts a file's type and permissions to the bits of Go's `os.FileMode`.
     private static long goFileMode(TarEntry entry) {
         long kind = GO_FILE_TYPE_BITS.getOrDefault(entry.kind(), 0L);
         long special = ((entry.mode() & 04000) != 0 ? 1L << 23 : 0)
@@ -180,7 +184,7 @@ public final class ArchiveCalls {
             FileArchive.unpack(tar, directory.toRealPath(), !parameters.noOverwriteDirNonDir(), owner);
             return FileHandle.of(FileNames.bytes(FileNames.text(directory.toRealPath())));
         });
-        // One flush for all files, on a thread that carries no virtual ones.
+        // Sync all files at once, on a platform thread that is not a carrier of virtual threads.
         boolean _ = SingleUseThread.run(() -> {
             try (target;
                     OpenFile directory = OpenFile.openForReading(target)) {
@@ -190,7 +194,8 @@ public final class ArchiveCalls {
         });
     }
 
-    /// A container whose own files are read-only may have writable volumes, and the other way round.
+    /// Rejects a copy into a read-only directory. The innermost mount decides, because a read-only container may
+    /// have writable volumes, and vice versa.
     private static void requireWritable(Container container, Path directory) throws HttpRefusal {
         Optional<MountPlan> innermost = container.plan().mounts().stream()
                 .filter(mount -> directory.startsWith(Path.of(mount.target())))

@@ -29,7 +29,7 @@ import java.util.Map;
 import java.util.Set;
 import tools.jackson.databind.node.ObjectNode;
 
-/// A container's streams: attach, logs, and waiting for its end.
+/// Handles `docker attach`, `docker logs` and `docker wait` for containers on this host.
 public final class AttachCalls {
     private static final System.Logger LOG = System.getLogger(AttachCalls.class.getName());
 
@@ -38,12 +38,14 @@ public final class AttachCalls {
     private final ContainerEventPublisher watch;
     private final OutputDeliveries deliveries = new OutputDeliveries();
 
+    /// Creates the streaming endpoints for this host's containers.
     public AttachCalls(ContainerServices host) {
         this.containers = host.containers();
         this.lookup = host.lookup();
         this.watch = host.watch();
     }
 
+    /// Registers `attach`, `logs` and `wait` under `/containers/{name}`.
     public void routes(Router router) {
         router.on("POST", "/containers/{name}/attach", this::attach)
                 .on("GET", "/containers/{name}/logs", this::logs)
@@ -101,7 +103,8 @@ public final class AttachCalls {
         });
     }
 
-    /// Ends with the client's input or with the container: what a client sent before it left still counts.
+    /// Copies a client's input to the container's stdin, until the input or the container ends. Input sent before
+    /// the client disconnected is still delivered.
     private void forwardInput(Call call, Container container, Attachment attachment, DetachKeys from) {
         OutputStream into = call.query().isSet("stdin")
                 ? new AttachedInput(containers, container, attachment)
@@ -140,7 +143,8 @@ public final class AttachCalls {
         }
     }
 
-    /// Sends the response's head at once: `docker run` starts the container only after it has received it.
+    /// Waits for a container's exit or removal, and responds with the exit code. Sends the response headers
+    /// immediately, because `docker run` starts the container only after receiving the headers.
     private void await(Call call) throws IOException, InterruptedException {
         String conditionName = call.version().isAtLeast(30) ? call.query().text("condition") : "";
         WaitCondition condition = switch (conditionName) {
@@ -161,7 +165,8 @@ public final class AttachCalls {
         }
     }
 
-    /// The head has been sent, so a failure is a part of the body, as in dockerd.
+    /// Waits for the container's exit code, and returns the response body. The headers are already sent, so a
+    /// failure is reported in the body, as in dockerd.
     private static ObjectNode awaitExitStatus(Reply end) throws InterruptedException {
         ObjectNode body = JsonBodies.object();
         try {

@@ -10,8 +10,8 @@ import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.util.Optional;
 
-/// The input of a container for an attached client. Writing and closing wait for the container's start; if the
-/// container takes no input, the bytes are dropped. Only one thread may use it.
+/// Writes an attached client's input to a container's stdin. Writing and closing block until the container starts,
+/// and input is discarded if the container has no stdin. Not thread-safe.
 final class AttachedInput extends OutputStream {
     private static final long POLL_MILLIS = 20;
 
@@ -20,7 +20,9 @@ final class AttachedInput extends OutputStream {
     private final Attachment attachment;
     private Optional<OutputStream> pipe = Optional.empty();
 
-    /// @param container the container as it was when the client attached
+    /// Creates a stream that connects to the container's stdin on first use.
+    ///
+    /// @param container the container's state when the client attached
     AttachedInput(Containers containers, Container container, Attachment attachment) {
         this.containers = containers;
         this.container = container;
@@ -37,7 +39,7 @@ final class AttachedInput extends OutputStream {
         pipe().write(bytes, offset, length);
     }
 
-    /// Ends the container's input for all clients.
+    /// Closes the container's stdin, for all attached clients.
     @Override
     public void close() throws IOException {
         pipe().close();

@@ -30,8 +30,9 @@ import java.util.OptionalLong;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// `/containers`: requests about existing containers.
+/// Handles the `/containers` endpoints that list, inspect, control and remove existing containers.
 public final class ContainerCalls {
+    /// The longest body of a start request that still counts as empty, such as `{}` or `null`.
     private static final int EMPTY_BODY_BYTES_MAX = 7;
 
     private final Containers containers;
@@ -43,6 +44,7 @@ public final class ContainerCalls {
     private final ExecCalls executions;
     private final ContainerNetworks networks;
 
+    /// Creates the lifecycle endpoints for this host's containers.
     public ContainerCalls(
             ContainerServices host, ContainerJson containerJson, ContainerStarts starts, ExecCalls executions) {
         this.containers = host.containers();
@@ -55,6 +57,7 @@ public final class ContainerCalls {
         this.executions = executions;
     }
 
+    /// Registers the list, inspect, lifecycle, rename, resize, remove and prune endpoints under `/containers`.
     public void routes(Router router) {
         router.on("GET", "/containers/json", this::list)
                 .on("POST", "/containers/prune", this::prune)
@@ -74,7 +77,8 @@ public final class ContainerCalls {
         return text.isEmpty() ? 0 : Math.max(0, parseInteger(text));
     }
 
-    /// dockerd does not class this mistake, so its status is 500.
+    /// Parses an integer parameter, clamped to the `int` range. Malformed input yields status 500, because dockerd
+    /// does not classify this error.
     private static long parseInteger(String text) throws HttpRefusal {
         if (!text.matches("[-+]?[0-9]{1,18}")) {
             throw new HttpRefusal(500, "strconv.Atoi: parsing \"%s\": invalid syntax".formatted(text));
@@ -266,7 +270,10 @@ public final class ContainerCalls {
         JsonBodies.respondEmpty(call, 204);
     }
 
-    /// @return the size of the container's own files; empty if it runs, restarts or is gone by now
+    /// Removes a stopped container for `docker container prune`.
+    ///
+    /// @return the size of the writable layer in bytes; empty if the container is now running, restarting or
+    ///     removed
     private OptionalLong tryPrune(Container container) throws IOException {
         try {
             long written = containers.writtenBytes(container.id());

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import java.util.stream.Stream;
 
-/// The filters of `docker ps`.
+/// Parses and evaluates the filters of `docker ps`.
 final class ContainerFilters {
     private static final List<String> FILTER_NAMES = List.of(
             "ancestor",
@@ -72,11 +72,12 @@ final class ContainerFilters {
         }
     }
 
-    /// Whether the filters can match containers that do not run.
+    /// Returns whether a `status` or `exited` filter is set, so that stopped containers must be considered too.
     static boolean includesStopped(Filters filters) {
         return !filters.all("status").isEmpty() || !filters.all("exited").isEmpty();
     }
 
+    /// Returns whether a container matches the filters, apart from `expose`, `before` and `since`.
     static boolean matches(Container container, Filters filters) {
         var labels = container.plan().labels();
         return filters.matchesPrefix("id", container.id())
@@ -98,7 +99,8 @@ final class ContainerFilters {
         return filters.matchesExactly("is-task", String.valueOf(isTask)) || filters.matchesExactly("is-task", isTask ? "1" : "0");
     }
 
-    /// Matches ports of the host: `8080`, `8080/tcp` or `8000-8090/tcp`.
+    /// Evaluates the `publish` filter against a container's host ports. Values look like `8080`, `8080/tcp` or
+    /// `8000-8090/tcp`.
     private static boolean matchesPublish(Container container, Filters filters) {
         return filters.all("publish").isEmpty()
                 || ContainerDetails.of(container).ports().entrySet().stream()
@@ -107,10 +109,10 @@ final class ContainerFilters {
                                         isPortInRanges(binding.hostPort(), protocol(entry.getKey()), filters.all("publish"))));
     }
 
-    /// Matches ports of the container, in the same formats. [#matches] leaves this filter out, because it needs
-    /// the image.
+    /// Evaluates the `expose` filter, a port or port range, against a container's own ports. [#matches] omits this
+    /// filter, because the image is needed.
     ///
-    /// @param imagePorts exposed ports, `port/protocol`
+    /// @param imagePorts the ports that the image exposes, as `port/protocol`
     static boolean matchesExpose(Container container, List<String> imagePorts, Filters filters) {
         ContainerDetails details = ContainerDetails.of(container);
         return Stream.concat(
@@ -128,11 +130,13 @@ final class ContainerFilters {
                                 && Integer.parseInt(port) <= Integer.parseInt(ends[ends.length - 1]));
     }
 
-    /// Docker treats the filter as a regular expression and searches `/name` for it.
+    /// Evaluates the `name` filter. As in Docker, each value is a regular expression that is searched for in
+    /// `/name`.
     private static boolean matchesName(String name, List<String> requested) {
         return requested.isEmpty() || requested.stream().anyMatch(text -> matchesNamePattern(text, name));
     }
 
+    /// Searches a container name for a regular expression, or for a plain substring if the expression is invalid.
     private static boolean matchesNamePattern(String text, String name) {
         try {
             Pattern pattern = Pattern.compile(text);

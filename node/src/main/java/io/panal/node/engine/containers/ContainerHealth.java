@@ -9,11 +9,12 @@ import java.time.Duration;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Converts health checks to the Engine API.
+/// Converts a container's health check and health status to the JSON of the Engine API.
 final class ContainerHealth {
     private ContainerHealth() {}
 
-    /// The text that `docker ps` appends to a container's status.
+    /// Returns the text that `docker ps` appends to a container's status, such as ` (healthy)`; empty without a
+    /// health check.
     static String statusSuffix(Container container) {
         return container
                 .health()
@@ -25,7 +26,8 @@ final class ContainerHealth {
                 .orElse("");
     }
 
-    /// `Health` of an entry of `GET /containers/json`.
+    /// Returns the `Health` object of an entry of `GET /containers/json`: the status and the number of consecutive
+    /// failures.
     static ObjectNode summary(Container container) {
         return JsonBodies.object()
                 .put(
@@ -36,7 +38,8 @@ final class ContainerHealth {
                         container.health().map(Health::failingStreak).orElse(0));
     }
 
-    /// `State.Health`.
+    /// Returns `State.Health` of an inspected container: the status, the number of consecutive failures and the
+    /// log of recent probes.
     static ObjectNode toJson(Health health) {
         ObjectNode node = JsonBodies.object();
         node.put("Status", health.status().apiName());
@@ -52,7 +55,7 @@ final class ContainerHealth {
         return node;
     }
 
-    /// `Config.Healthcheck`.
+    /// Returns `Config.Healthcheck` of an inspected container, without the settings that are zero.
     static ObjectNode toJson(HealthPlan plan) {
         ObjectNode node = JsonBodies.object();
         node.set("Test", Codec.JSON.tree(plan.test()));

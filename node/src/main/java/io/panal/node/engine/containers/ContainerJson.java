@@ -41,26 +41,31 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Containers as the Engine API shows them (Docker 20.10 and 28).
+/// Converts containers to the JSON of the Engine API's list and inspect responses, in the format of Docker 20.10
+/// and 28.
 public final class ContainerJson {
+    /// Go's zero time, which Docker reports for a start or an exit that has not happened.
     private static final String ZERO_TIME = "0001-01-01T00:00:00Z";
 
     private final Containers containers;
     private final AttachedNetworks networks;
     private final Clock clock;
 
+    /// Creates a converter for the containers of this host.
+    ///
+    /// @param clock the source of the current time, for status lines such as `Up 2 hours`
     public ContainerJson(Containers containers, AttachedNetworks networks, Clock clock) {
         this.containers = containers;
         this.networks = networks;
         this.clock = clock;
     }
 
-    /// Returns created, running, paused, restarting or exited.
+    /// Returns the container's status in the Engine API: `created`, `running`, `paused`, `restarting` or `exited`.
     static String status(Container container) {
         return container.restarts().pending() ? "restarting" : status(container.state());
     }
 
-    /// Returns created, running, paused or exited.
+    /// Returns the Engine API's name of a state: `created`, `running`, `paused` or `exited`.
     static String status(ContainerState state) {
         return switch (state) {
             case ContainerState.Created _ -> "created";
@@ -69,6 +74,7 @@ public final class ContainerJson {
         };
     }
 
+    /// Returns the STATUS column of `docker ps`, such as `Up 2 hours (healthy)`.
     private String statusLine(Container container) {
         return switch (container.state()) {
             case ContainerState.Created _ -> "Created";
@@ -88,8 +94,9 @@ public final class ContainerJson {
         return Durations.human(Duration.between(at, clock.instant()).toSeconds());
     }
 
+    /// Returns the image from which the container was created; empty if the image has been removed.
     private Optional<StoredImage> findImage(Container container) throws ContainersException {
-        // The image's name may mean another image now.
+        // The name in the plan may refer to another image by now.
         String imageName = containers
                 .images()
                 .nameOf(container.image())
@@ -97,7 +104,8 @@ public final class ContainerJson {
         return containers.images().findIntact(imageName);
     }
 
-    /// The container's command, beginning with the program.
+    /// Returns the container's entrypoint followed by the command, with the image's values as defaults. An
+    /// overridden entrypoint discards the image's command.
     private static List<String> command(Container container, Optional<StoredImage> storedImage) {
         ProcessPlan process = container.plan().process();
         Optional<ImageConfiguration.ImageProcess> image =
@@ -112,7 +120,7 @@ public final class ContainerJson {
         return command;
     }
 
-    /// Like dockerd, quotes arguments with spaces, but not the program.
+    /// Joins a command into one string. Like dockerd, quotes arguments that contain spaces, but never the program.
     private static String formatCommand(List<String> command) {
         return Stream.concat(
                         command.stream().limit(1),
@@ -120,17 +128,20 @@ public final class ContainerJson {
                 .collect(Collectors.joining(" "));
     }
 
-    /// Begins a list of containers.
+    /// Returns a new [Listing], which converts the containers of one list response.
     public Listing listing() {
         return new Listing();
     }
 
-    /// The entries of one `GET /containers/json`. Looks each image up once, because most containers share theirs.
+    /// Builds the entries of one `GET /containers/json` response. Caches image lookups, because most containers
+    /// share images.
     public final class Listing {
         private final Map<List<Object>, CachedImage> images = new HashMap<>();
 
         private Listing() {}
 
+        /// Returns a container's entry for `GET /containers/json`.
+        ///
         /// @param isMeasured whether to add the sizes, see [ContainerJson#addSizes]
         public ObjectNode entry(Container container, boolean isMeasured) throws IOException {
             ContainerDetails details = ContainerDetails.of(container);
@@ -151,6 +162,11 @@ public final class ContainerJson {
         }
     }
 
+    /// The cached result of looking up a container's image for a list response.
+    ///
+    /// @param stored the image, or empty if the image has been removed
+    /// @param called the name or ID to display in the `Image` field
+    /// @param manifest the value of `ImageManifestDescriptor`
     private record CachedImage(Optional<StoredImage> stored, String id, String called, Optional<ObjectNode> manifest) {}
 
     private ObjectNode toListEntry(Container container, ContainerDetails details, CachedImage image) {
@@ -182,7 +198,8 @@ public final class ContainerJson {
         return image.map(stored -> stored.configuration().id()).orElse(container.image());
     }
 
-    /// The image's name as its user wrote it, or its id if the name means another image now.
+    /// Returns the image name that the user requested, or the image ID if that name no longer refers to the
+    /// container's image. A task's container always shows the name.
     private String imageDisplayName(Container container, ContainerDetails details, String id) throws ContainersException {
         String requestedName = ContainerDetails.image(container);
         ImageNames names = new ImageNames(containers.images());
@@ -193,14 +210,15 @@ public final class ContainerJson {
         return isSame || !details.isOfUser() ? requestedName : id;
     }
 
-    /// Empty if the image has been removed.
+    /// Returns the image's manifest descriptor as JSON; empty if the image has been removed.
     private Optional<ObjectNode> manifest(Optional<StoredImage> image) throws ContainersException {
         return image.isEmpty()
                 ? Optional.empty()
                 : Optional.of(ManifestJson.descriptor(containers.images(), image.get()));
     }
 
-    /// Adds the size of the files that the container has written, and of these with its image.
+    /// Adds a container's sizes in bytes to the JSON: `SizeRw` for the writable layer, and `SizeRootFs` for that
+    /// layer plus the image.
     public void addSizes(ObjectNode node, Container container) throws IOException {
         addSizes(node, container, findImage(container));
     }
@@ -211,8 +229,10 @@ public final class ContainerJson {
         node.put("SizeRootFs", written + image.map(StoredImage::sizeBytes).orElse(0L));
     }
 
-    /// Zero for a container that another client removes meanwhile, or whose layer containerd has lost. Neither must
-    /// fail a whole list.
+    /// Returns the size of the container's writable layer.
+    ///
+    /// Returns 0 if another client is removing the container, or if containerd has lost the layer, because neither
+    /// case may fail a whole list.
     private long writtenBytes(Container container) throws IOException {
         try {
             return containers.writtenBytes(container.id());
@@ -236,12 +256,14 @@ public final class ContainerJson {
                 address -> networks.isRouted(details, address));
     }
 
-    /// The ports that the container's image exposes, as `port/protocol`; none if the image has been removed.
+    /// Returns the ports that the container's image exposes, as `port/protocol`; empty if the image has been
+    /// removed.
     List<String> portsOfImage(Container container) throws ContainersException {
         return findImage(container).map(stored -> stored.configuration().ports()).orElse(List.of());
     }
 
-    /// For a task, shows the mounts of its service, but not its secrets and configs.
+    /// Returns a container's `Mounts` array. For a task, the array has the service's mounts, but not the secrets
+    /// and configs.
     private ArrayNode mounts(ContainerPlan plan, ContainerDetails details) {
         ArrayNode mounts = JsonBodies.object().putArray("Mounts");
         Set<String> named = details.hostConfig().files().mounts().stream()
@@ -303,7 +325,9 @@ public final class ContainerJson {
         return mounts;
     }
 
-    /// `GET /containers/X/json`.
+    /// Returns the response body of `GET /containers/X/json`.
+    ///
+    /// @param executions the IDs of the container's running exec instances
     ObjectNode toInspectJson(Container container, List<String> executions) throws ContainersException {
         ContainerDetails details = ContainerDetails.of(container);
         Optional<StoredImage> image = findImage(container);
@@ -448,7 +472,7 @@ public final class ContainerJson {
         return node;
     }
 
-    /// The anonymous volumes that the image or the user asks for.
+    /// Returns `Config.Volumes`: the paths of the anonymous volumes that the image or the user declares.
     private static ObjectNode volumes(ContainerDetails details, Optional<ImageConfiguration> image) {
         ObjectNode volumes = JsonBodies.object();
         image.ifPresent(configuration -> configuration.volumes().forEach(volumes::putObject));
@@ -463,6 +487,8 @@ public final class ContainerJson {
         return exposed;
     }
 
+    /// Returns the container's environment variables, followed by the image's variables that the container does
+    /// not override.
     private static List<String> environment(ContainerPlan plan, Optional<ImageConfiguration> image) {
         Map<String, String> environment = new LinkedHashMap<>();
         List<String> all = new ArrayList<>(plan.process().environment());
@@ -471,7 +497,7 @@ public final class ContainerJson {
         for (String pair : all) {
             environment.putIfAbsent(pair.split("=", 2)[0], pair);
         }
-        // A variable without a value is shown too, because it removes the image's.
+        // A variable without a value is included too, because such an entry unsets the image's variable.
         return List.copyOf(environment.values());
     }
 }

@@ -16,15 +16,18 @@ import java.util.function.Predicate;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// The ports of a running container: those that its image or user exposes, and the host's ports that lead to them.
+/// The exposed ports of a running container, from the image or the user, with the host ports that are bound to
+/// each.
 ///
-/// @param bindings the bindings by `port/protocol`, with the host's addresses and the numbers of the last start;
-///     empty for a port that is only exposed
+/// @param bindings the bindings by `port/protocol`, with the host addresses and port numbers of the last start; an
+///     empty list for a port that is exposed but not published
 record ContainerPorts(Map<String, List<PortBinding>> bindings) {
     private static final String ANY_IPV4_ADDRESS = "0.0.0.0";
+    /// A file that exists only if the kernel supports IPv6.
     private static final Path IPV6_INTERFACES_FILE = Path.of("/proc/net/if_inet6");
 
-    /// Containers that an earlier release has started may have a port without a protocol.
+    /// Normalizes the keys to `port/protocol`, because a container started by an earlier Panal release may have a
+    /// port without a protocol.
     ContainerPorts {
         Map<String, List<PortBinding>> merged = new TreeMap<>();
         bindings.forEach((port, published) -> merged.computeIfAbsent(ExposedPorts.normalize(port), _ -> new ArrayList<>())
@@ -32,10 +35,13 @@ record ContainerPorts(Map<String, List<PortBinding>> bindings) {
         bindings = merged;
     }
 
-    /// @param imagePorts exposed ports, `port/protocol`
-    /// @param publishedOn host address of bindings that name none, empty text for all; empty if no port can be
-    ///   published
-    /// @param isRouted whether the family of a host address is routed, and has no ports of the host
+    /// Collects a container's exposed and published ports. The result is empty for a stopped container, and for
+    /// the network modes `host`, `none` and `container:`.
+    ///
+    /// @param imagePorts the ports that the image exposes, as `port/protocol`
+    /// @param publishedOn the default host address of bindings, with an empty string for all addresses; absent if
+    ///     no port can be published
+    /// @param isRouted whether the IP family of a host address is routed, and therefore uses no host ports
     static ContainerPorts of(
             Container container,
             ContainerDetails details,
@@ -65,10 +71,11 @@ record ContainerPorts(Map<String, List<PortBinding>> bindings) {
     }
 
     /// Returns the host addresses on which a port is published: all IPv4 and IPv6 addresses, unless the binding or
-    /// the network names one.
+    /// the network specifies an address.
     ///
-    /// @param port `number/protocol`; UDP and SCTP over IPv6 do not reach a program that listens only on IPv4
-    /// @param defaultAddress the address of bindings that name none
+    /// @param port the port as `number/protocol`; UDP and SCTP over IPv6 do not reach a program that listens only
+    ///     on IPv4
+    /// @param defaultAddress the address for bindings without a host address
     private static List<String> hostAddresses(PortBinding binding, String port, String defaultAddress) {
         if (!binding.hostIp().isEmpty()) {
             return List.of(binding.hostIp());
@@ -77,7 +84,7 @@ record ContainerPorts(Map<String, List<PortBinding>> bindings) {
         return isOnBoth ? List.of(ANY_IPV4_ADDRESS, "::") : List.of(defaultAddress);
     }
 
-    /// `Ports` of `GET /containers/json`.
+    /// Returns the `Ports` array of an entry of `GET /containers/json`.
     ArrayNode toListJson() {
         ArrayNode ports = JsonBodies.object().putArray("Ports");
         bindings.forEach((port, published) -> {
@@ -100,7 +107,7 @@ record ContainerPorts(Map<String, List<PortBinding>> bindings) {
         node.put("Type", parts[1]);
     }
 
-    /// `NetworkSettings.Ports` of `GET /containers/X/json`.
+    /// Returns the `NetworkSettings.Ports` object of `GET /containers/X/json`.
     ObjectNode toInspectJson() {
         ObjectNode node = JsonBodies.object();
         bindings.forEach((port, published) -> {

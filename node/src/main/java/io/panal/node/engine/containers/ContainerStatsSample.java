@@ -7,14 +7,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import tools.jackson.databind.node.ObjectNode;
 
-/// One measurement of a running container, as `GET /containers/X/stats` shows it.
+/// One sample of a running container's resource usage, for `GET /containers/X/stats`.
 ///
-/// @param hostNanos  CPU time of the whole host, all cores together
-/// @param hostMemory memory of the daemon's host in bytes
-/// @param traffic    by interface
+/// @param hostNanos the CPU time of the whole host, summed over all cores
+/// @param hostMemory the memory of the daemon's host, in bytes
+/// @param traffic the network counters by interface name
 record ContainerStatsSample(
         Statistics container, long hostNanos, long hostMemory, SortedMap<String, InterfaceCounters> traffic) {
-    /// Fields that the API lists beside bytes and requests; present kernels count none of them.
+    /// The `blkio_stats` fields that the API lists besides bytes and requests, and that current kernels do not
+    /// count.
     private static final List<String> UNCOUNTED_BLKIO_FIELDS = List.of(
             "io_queue_recursive",
             "io_service_time_recursive",
@@ -23,10 +24,11 @@ record ContainerStatsSample(
             "io_time_recursive",
             "sectors_recursive");
 
-    /// A limit at least this large means "unlimited", in either of the kernel's formats.
+    /// The threshold from which a cgroup limit means "unlimited", in either of the kernel's formats.
     private static final long UNLIMITED = 1L << 62;
 
-    /// Adds the present measurement; for a container that does not run, only the empty fields.
+    /// Adds the current sample and the previous sample's CPU usage to a stats response. A container that is not
+    /// running gets only the empty fields.
     static void putStats(ObjectNode node, Optional<ContainerStatsSample> before, Optional<ContainerStatsSample> now) {
         ObjectNode pids = node.putObject("pids_stats");
         now.ifPresent(measured -> measured.putPidStats(pids));

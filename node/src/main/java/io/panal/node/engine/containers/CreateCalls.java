@@ -15,16 +15,18 @@ import java.util.Optional;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// `POST /containers/create`.
+/// Handles `POST /containers/create`, which creates a container on this host.
 public final class CreateCalls {
     private final ContainerCreation creation;
     private final ImageNames images;
 
+    /// Creates a handler that uses this host's containers and images.
     public CreateCalls(ContainerServices host) {
         this.creation = new ContainerCreation(host);
         this.images = new ImageNames(host.containers().images());
     }
 
+    /// Registers the handler of `POST /containers/create`.
     public void routes(Router router) {
         router.on("POST", "/containers/create", this::create);
     }

@@ -7,24 +7,29 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 
-/// A terminal's input that ends when the user types the keys to detach.
+/// Filters a terminal's input, and reports the end of the stream when the user types the detach key sequence.
 final class DetachKeys extends FilterInputStream {
     private static final String DEFAULT_KEYS = "ctrl-p,ctrl-q";
     private static final String CTRL_PREFIX = "ctrl-";
 
     private final byte[] keys;
+    /// The filtered bytes that the caller has not read yet.
     private ByteBuffer filteredInput = ByteBuffer.allocate(0);
     private int matchedKeyCount;
     private boolean detached;
 
-    /// @param keys result of [#parse]; empty if there is no terminal
+    /// Wraps a client's input to watch for the detach sequence.
+    ///
+    /// @param keys the sequence from [#parse]; empty if there is no terminal, which disables detaching
     DetachKeys(InputStream in, byte[] keys) {
         super(in);
         this.keys = keys.clone();
     }
 
-    /// Reads characters and `ctrl-` with a letter or one of `@[\]^_`, separated by commas; empty means Ctrl-P
-    /// Ctrl-Q.
+    /// Parses a `--detach-keys` value into bytes.
+    ///
+    /// The keys are separated by commas. Each key is a character, or `ctrl-` with a letter or a character from
+    /// `@[\]^_`. An empty string means Ctrl-P Ctrl-Q.
     static byte[] parse(String text) throws HttpRefusal {
         String[] names = (text.isEmpty() ? DEFAULT_KEYS : text).split(",", -1);
         byte[] keys = new byte[names.length];
@@ -51,7 +56,10 @@ final class DetachKeys extends FilterInputStream {
         return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
     }
 
-    /// Keys that may begin the sequence are held back until the next one decides: a shell would act on Ctrl-P.
+    /// Reads input without the detach sequence, and returns -1 after the user has detached.
+    ///
+    /// Keys that may begin the sequence are held back until the next key arrives, because a shell would act on
+    /// Ctrl-P.
     @Override
     public int read(byte[] target, int offset, int length) throws IOException {
         if (keys.length == 0) {
@@ -70,8 +78,10 @@ final class DetachKeys extends FilterInputStream {
         return count;
     }
 
-    /// @param count negative at the end of the input
-    /// @return bytes that do not belong to the sequence
+    /// Matches a chunk of input against the detach sequence, and returns the bytes that do not belong to the
+    /// sequence.
+    ///
+    /// @param count the number of valid bytes; negative at the end of the input
     private byte[] removeDetachSequence(byte[] piece, int count) {
         var plain = new ByteArrayOutputStream();
         if (count < 0) {
@@ -91,6 +101,7 @@ final class DetachKeys extends FilterInputStream {
         return plain.toByteArray();
     }
 
+    /// Writes out the keys that were held back as a possible start of the detach sequence.
     private void flushPartialMatch(ByteArrayOutputStream plain) {
         plain.write(keys, 0, matchedKeyCount);
         matchedKeyCount = 0;

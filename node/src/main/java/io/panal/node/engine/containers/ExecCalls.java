@@ -39,7 +39,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import tools.jackson.databind.node.ObjectNode;
 
-/// `/exec`: additional processes in containers. Knows the last thousand, until the daemon ends.
+/// Handles the `/exec` routes, which run additional processes in containers. Keeps the last 1,000 exec instances
+/// in memory, until the daemon exits.
 public final class ExecCalls {
     private static final Logger LOG = System.getLogger(ExecCalls.class.getName());
     private static final int EXEC_INSTANCES_MAX = 1000;
@@ -51,16 +52,17 @@ public final class ExecCalls {
     private final SecureRandom random = new SecureRandom();
     private final Map<String, ExecInstance> execsById = new LinkedHashMap<>();
 
+    /// Creates the exec handlers for this host's containers.
     public ExecCalls(ContainerServices host) {
         this.containers = host.containers();
         this.host = host;
         this.watch = host.watch();
     }
 
-    /// A process that a client asked for.
+    /// A process that a client has created with `docker exec`.
     ///
-    /// @param started empty before its start
-    /// @param failure exit code if it could not be started
+    /// @param started the process; empty before the start
+    /// @param failure the exit code, if the process could not be started
     private record ExecInstance(
             String id,
             String container,
@@ -89,6 +91,7 @@ public final class ExecCalls {
         }
     }
 
+    /// Registers the handlers that create, start, resize and inspect exec instances.
     public void routes(Router router) {
         router.on("POST", "/containers/{name}/exec", this::create)
                 .on("POST", "/exec/{id}/start", this::start)
@@ -96,7 +99,7 @@ public final class ExecCalls {
                 .on("GET", "/exec/{id}/json", this::inspect);
     }
 
-    /// Returns the ids of a container's running processes.
+    /// Returns the IDs of the exec instances that are running in a container.
     synchronized List<String> runningExecIds(String container) {
         return execsById.values().stream()
                 .filter(exec -> exec.container().equals(container) && exec.isRunning())
@@ -104,6 +107,7 @@ public final class ExecCalls {
                 .toList();
     }
 
+    /// Adds or replaces an exec instance, and evicts the oldest finished instance when over the limit.
     private synchronized void store(ExecInstance exec) {
         execsById.put(exec.id(), exec);
         notifyAll();
@@ -125,7 +129,9 @@ public final class ExecCalls {
         return exec;
     }
 
-    /// Finds a container that can run another process.
+    /// Returns the container with this name or ID, if the container can run another process.
+    ///
+    /// @throws HttpRefusal with status 409 if the container is restarting, stopped or paused
     private Container requireRunningContainer(String name) throws IOException {
         Container container = containers.awaitBriefPauseEnd(host.requireSettled(name));
         if (container.restarts().pending()) {
@@ -175,7 +181,8 @@ public final class ExecCalls {
         JsonBodies.respondJson(call, 201, node);
     }
 
-    /// The program, a space, and its arguments: Docker keeps the space even without arguments.
+    /// Formats a command for exec events: the program, a space, and the arguments. Docker keeps the space even
+    /// without arguments.
     private static String commandLine(ExecPlan plan) {
         List<String> words = plan.arguments();
         return words.getFirst() + " " + String.join(" ", words.subList(1, words.size()));
@@ -213,8 +220,8 @@ public final class ExecCalls {
             try {
                 execution = startProcess(exec, body);
             } catch (IOException failure) {
-                // The response has already begun: like dockerd, write the reason into it; the exit code tells that
-                // it failed.
+                // The response has already begun. Like dockerd, write the error into the stream; the exit code
+                // signals the failure.
                 String line = failure.getMessage() + "\r\n";
                 frames.send(LogStream.STDOUT, line.getBytes(StandardCharsets.UTF_8));
                 return;
@@ -232,7 +239,7 @@ public final class ExecCalls {
                 .ifPresent(container -> watch.publishLater(container, action, attributes, Instant.now()));
     }
 
-    /// Waits for the process's end and publishes it.
+    /// Waits until the process exits, and publishes the `exec_die` event with the exit code.
     private void publishExitWhenDone(ExecInstance exec, Execution execution) {
         Interrupts.runOrReturn(() -> publishEvent(exec, "exec_die", Map.of("exitCode", String.valueOf(execution.await()))));
     }
@@ -263,9 +270,11 @@ public final class ExecCalls {
         }
     }
 
+    /// Relays stdin and output between a client and a process, until the process exits or the client detaches or
+    /// disconnects.
     private static void relayStreams(Execution execution, DetachKeys from, LogFrames frames) throws IOException {
         Thread handler = Thread.currentThread();
-        // Nobody interrupts this thread: what a client sent before it left must still arrive.
+        // The input thread is never interrupted: input that a client sent before disconnecting must still arrive.
         Thread.ofVirtual().name("exec input").start(() -> {
             if (copyInputUntilDetach(from, execution.input().orElseGet(OutputStream::nullOutputStream))) {
                 handler.interrupt();
@@ -279,7 +288,10 @@ public final class ExecCalls {
         }
     }
 
-    /// Copies a client's input to the process until the client ends or detaches; the process continues.
+    /// Copies a client's input to the process until the input ends or the client detaches. The process keeps
+    /// running.
+    ///
+    /// @return true if the client has detached, in which case stdin stays open
     private static boolean copyInputUntilDetach(DetachKeys from, OutputStream into) {
         try {
             try {
@@ -309,7 +321,10 @@ public final class ExecCalls {
         JsonBodies.respondEmpty(call, 200);
     }
 
-    /// Waits for a process's start: a client sets the size as soon as it has the head of the start's response.
+    /// Waits until an exec instance has started or failed to start.
+    ///
+    /// A client resizes the terminal as soon as the headers of the start response arrive, which may be before the
+    /// process exists.
     private synchronized ExecInstance awaitStartAttempt(String id) throws IOException, InterruptedException {
         Deadline deadline = Deadline.after(START_TIMEOUT);
         while (!require(id).isStartAttempted()) {
@@ -321,9 +336,9 @@ public final class ExecCalls {
         return require(id);
     }
 
-    /// A measure of a terminal, as an unsigned number.
+    /// Parses a terminal's width or height from the query, as an unsigned 32-bit number.
     ///
-    /// @param dimension `width` or `height`; the parameter is its first letter
+    /// @param dimension the word `width` or `height`, whose first letter is the query parameter
     static int parseTerminalDimension(Call call, String dimension) throws HttpRefusal {
         String text = call.query().text(dimension.substring(0, 1));
         if (text.matches("0*[0-9]{1,10}") && Long.parseLong(text) < 1L << 32) {

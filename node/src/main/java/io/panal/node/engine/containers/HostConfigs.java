@@ -20,8 +20,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// A container's `HostConfig` as the Engine API shows it. Contains every field of dockerd, because clients read them
-/// without checking that they exist.
+/// Converts a container's `HostConfig` to the JSON of the Engine API. The JSON has every field of dockerd, because
+/// clients read fields without checking for absence.
 final class HostConfigs {
     private static final List<String> NULL_BY_DEFAULT_FIELDS = List.of(
             "Binds",
@@ -32,7 +32,8 @@ final class HostConfigs {
             "DeviceCgroupRules",
             "DeviceRequests",
             "MemorySwappiness");
-    /// Docker's client sends these lists empty, and omits the others.
+    /// The fields that default to an empty array. Docker's client sends these lists empty, and omits the other
+    /// lists.
     private static final List<String> EMPTY_LIST_FIELDS = List.of(
             "Dns",
             "DnsOptions",
@@ -69,6 +70,8 @@ final class HostConfigs {
 
     private HostConfigs() {}
 
+    /// Returns `HostConfig` of an inspected container: the defaults, overridden by the requested values and then
+    /// by the values in effect.
     static ObjectNode toJson(ContainerPlan plan, ContainerDetails details) {
         ObjectNode node = defaults(details.isOfTask() ? "" : "no");
         for (var field : Codec.JSON.tree(details.hostConfig()).properties()) {
@@ -159,7 +162,7 @@ final class HostConfigs {
         node.set("ReadonlyPaths", Codec.JSON.tree(paths.readOnly()));
     }
 
-    /// The values for a container without any options.
+    /// Returns the `HostConfig` of a container that was created without any options.
     private static ObjectNode defaults(String restartPolicy) {
         ObjectNode node = JsonBodies.object();
         NULL_BY_DEFAULT_FIELDS.forEach(node::putNull);
@@ -183,6 +186,8 @@ final class HostConfigs {
         }
     }
 
+    /// Returns `HostConfig.LogConfig`, and takes from the plan the values that the user has not set.
+    ///
     /// @param requestedConfig the user's log options
     private static ObjectNode logConfigJson(LogPlan plan, JsonNode requestedConfig) {
         ObjectNode log = JsonBodies.object();

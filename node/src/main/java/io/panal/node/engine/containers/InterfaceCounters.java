@@ -10,13 +10,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Traffic through one interface of a network namespace since its creation.
+/// The traffic counters of one interface in a network namespace, since the interface was created.
 ///
-/// @param received bytes, packets, errors, dropped packets
-/// @param sent the same four numbers for what was sent
+/// @param received the incoming bytes, packets, errors and dropped packets, in this order
+/// @param sent the same four counters for outgoing traffic
 record InterfaceCounters(List<Long> received, List<Long> sent) {
     private static final List<String> COUNTER_NAMES = List.of("bytes", "packets", "errors", "dropped");
-    /// The kernel's table has eight numbers for each direction.
+    /// The index of the first transmit counter in `/proc/PID/net/dev`, which has eight columns for each direction.
     private static final int FIRST_TRANSMIT_COLUMN = 8;
 
     InterfaceCounters {
@@ -24,8 +24,8 @@ record InterfaceCounters(List<Long> received, List<Long> sent) {
         sent = List.copyOf(sent);
     }
 
-    /// Reads the counters of a process's namespace by interface, without `lo`. Empty if the process uses the
-    /// host's namespace.
+    /// Reads the counters of a process's network namespace by interface name, without `lo`. Returns an empty map
+    /// if the process uses the host's namespace.
     static SortedMap<String, InterfaceCounters> of(int pid) throws IOException {
         Path process = Path.of("/proc", String.valueOf(pid));
         boolean isHosts = Files.readSymbolicLink(process.resolve("ns/net"))
@@ -33,7 +33,9 @@ record InterfaceCounters(List<Long> received, List<Long> sent) {
         return isHosts ? new TreeMap<>() : parse(Files.readAllLines(process.resolve("net/dev")));
     }
 
-    /// @param lines the lines of `/proc/PID/net/dev`: two lines of titles, then `NAME: NUMBER...`
+    /// Parses the kernel's table of interface counters, and skips `lo`.
+    ///
+    /// @param lines the lines of `/proc/PID/net/dev`: two header lines, then `NAME: NUMBER...`
     static SortedMap<String, InterfaceCounters> parse(List<String> lines) {
         SortedMap<String, InterfaceCounters> found = new TreeMap<>();
         for (String line : lines.subList(Math.min(2, lines.size()), lines.size())) {

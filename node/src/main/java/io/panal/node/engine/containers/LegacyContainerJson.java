@@ -9,13 +9,17 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Converts containers to the format of older API versions.
+/// Converts the JSON of containers to the format of older Engine API versions.
 ///
-/// Observed with Docker 28.5, in all of its API versions.
+/// The formats were observed with Docker 28.5, in all supported API versions.
 public final class LegacyContainerJson {
+    /// The first minor API version whose network aliases omit the container's short ID and hostname.
     private static final int WITHOUT_ID_AMONG_ALIASES = 45;
+    /// The first minor API version that lists `HostConfig.Annotations`.
     private static final int WITH_ANNOTATIONS = 46;
+    /// The first minor API version that has `ImageManifestDescriptor`.
     private static final int WITH_MANIFEST = 48;
+    /// The first minor API version without the default network's fields directly in `NetworkSettings`.
     private static final int WITHOUT_DEFAULT_NETWORK = 52;
     private static final int SHORT_ID_LENGTH = 12;
     private static final List<String> BUILT_IN_NETWORKS = List.of("bridge", "host", "none");
@@ -25,7 +29,7 @@ public final class LegacyContainerJson {
 
     private LegacyContainerJson() {}
 
-    /// Converts an entry of `GET /containers/json`.
+    /// Removes from an entry of `GET /containers/json` the fields that the client's API version lacks.
     public static void adaptListEntry(ObjectNode container, ApiVersion version) {
         if (!version.isAtLeast(WITHOUT_DEFAULT_NETWORK)) {
             container.remove("Health");
@@ -38,7 +42,7 @@ public final class LegacyContainerJson {
         }
     }
 
-    /// Converts `GET /containers/X/json`.
+    /// Converts the response of `GET /containers/X/json` in place to the client's API version.
     static void adaptInspectResponse(ObjectNode container, ApiVersion version) {
         if (version.isAtLeast(WITHOUT_DEFAULT_NETWORK)) {
             container.withObjectProperty("Config").remove("MacAddress");
@@ -67,7 +71,8 @@ public final class LegacyContainerJson {
         BRIDGE_NUMBER_FIELDS.forEach(name -> settings.put(name, bridge.path(name).asInt(0)));
     }
 
-    /// The aliases on users' networks contained the container's short id and host name.
+    /// Adds the container's short ID and hostname to the aliases on user-defined networks, as API versions before
+    /// 1.45 did.
     private static void addLegacyAliases(ObjectNode container) {
         String id = container.path("Id").asString("");
         String hostname = container.path("Config").path("Hostname").asString("");

@@ -6,17 +6,20 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// The attached clients that have not yet received all output of their containers.
+/// Tracks the attached clients that have not yet received all of a container's output.
 ///
-/// The end of an attached stream looks like a break, so a client takes its status from `/wait` alone. That answer
-/// therefore follows the output: if the daemon dies in between, the client fails.
+/// The end of an attached stream looks like a broken connection, so a client takes the exit status from `/wait`
+/// alone. The response to `/wait` is therefore sent after the output: if the daemon dies in between, the client
+/// fails.
 final class OutputDeliveries {
-    /// A client may read only after it has the status, so the answer cannot wait for ever.
+    /// Limits how long the response to `/wait` is delayed, because a client may read the output only after
+    /// receiving the exit status.
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final Set<Delivery> open = ConcurrentHashMap.newKeySet();
 
-    /// One attached client. Close it when the kernel has its last byte, or when it has left.
+    /// The transfer of a container's output to one attached client. Close the delivery when the last byte is
+    /// written to the socket, or when the client has disconnected.
     final class Delivery implements AutoCloseable {
         private final String container;
         private final Attachment attachment;
@@ -35,18 +38,21 @@ final class OutputDeliveries {
         }
     }
 
+    /// Registers a client that has just attached to a container.
     Delivery begin(String container, Attachment attachment) {
         var delivery = new Delivery(container, attachment);
         open.add(delivery);
         return delivery;
     }
 
-    /// The deliveries that are open now.
+    /// Returns a snapshot of the deliveries that are in progress.
     Set<Delivery> openDeliveries() {
         return Set.copyOf(open);
     }
 
-    /// Waits until the clients of a container's ended run have their output, for at most a minute.
+    /// Waits at most a minute until the attached clients have received the output of a container that has exited.
+    ///
+    /// @param ignored the deliveries not to wait for
     synchronized void await(String container, Set<Delivery> ignored) throws InterruptedException {
         Deadline deadline = Deadline.after(TIMEOUT);
         while (!deadline.isOver()

@@ -21,7 +21,8 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 
-/// A container's streams over a WebSocket, for programs in browsers: stdout and stderr come as one stream.
+/// Attaches clients such as browsers to a container over a WebSocket. Stdout and stderr are merged into one
+/// stream.
 public final class SocketAttachCalls {
     private static final Logger LOG = System.getLogger(SocketAttachCalls.class.getName());
 
@@ -29,12 +30,14 @@ public final class SocketAttachCalls {
     private final ContainerLookup lookup;
     private final ContainerEventPublisher watch;
 
+    /// Creates the WebSocket attach handler for this host's containers.
     public SocketAttachCalls(ContainerServices host) {
         this.containers = host.containers();
         this.lookup = host.lookup();
         this.watch = host.watch();
     }
 
+    /// Registers the handler of `GET /containers/X/attach/ws`.
     public void routes(Router router) {
         router.on("GET", "/containers/{name}/attach/ws", this::attach);
     }
@@ -65,12 +68,14 @@ public final class SocketAttachCalls {
         }
     }
 
-    /// Before API 1.42 all three streams were open, whatever the client asked for.
+    /// Returns whether the client is attached to a stream: `stdin`, `stdout` or `stderr`. Before API 1.42, all
+    /// three streams were open regardless of the query.
     private static boolean isRequested(Call call, String stream) {
         return !call.version().isAtLeast(42) || call.query().isSet(stream);
     }
 
-    /// Before API 1.28 messages were sent as text.
+    /// Sends container output as a WebSocket message, if the client requested that stream. The message is binary,
+    /// or text before API 1.28.
     private static void send(Call call, WebSocket socket, LogStream stream, byte[] bytes) throws IOException {
         ApiVersion version = call.version();
         if (!isRequested(call, stream == LogStream.STDOUT ? "stdout" : "stderr")) {
@@ -83,7 +88,10 @@ public final class SocketAttachCalls {
         }
     }
 
-    /// Copies input until the client closes the socket.
+    /// Copies WebSocket messages to the container's stdin until the client closes the socket, then closes the
+    /// attachment.
+    ///
+    /// @param requested whether the client attached to stdin; otherwise the messages are discarded
     private void forwardInput(Container container, Attachment attachment, WebSocket socket, boolean requested) {
         OutputStream input =
                 requested ? new AttachedInput(containers, container, attachment) : OutputStream.nullOutputStream();
@@ -97,7 +105,8 @@ public final class SocketAttachCalls {
         attachment.close();
     }
 
-    /// Drops input that comes too late: the container's last output may still be on its way.
+    /// Writes a message to the container's stdin. Drops the message if stdin is closed, because the container's
+    /// last output may still be in transit.
     private static void writeInput(WebSocket.Message message, OutputStream input) {
         try {
             input.write(

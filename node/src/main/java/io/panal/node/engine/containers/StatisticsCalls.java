@@ -36,14 +36,15 @@ import java.util.stream.Collectors;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// `top` and `stats`: the processes and resource usage of containers.
+/// Handles `docker top`, `stats` and `diff`: the processes, resource usage and changed files of containers.
 public final class StatisticsCalls {
     private static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(1);
     private static final int TOP_OUTPUT_BYTES_MAX = 2 << 20;
     private static final int TOP_LINE_BYTES_MAX = 128 << 10;
+    /// The first minor API version whose stats have the field `os_type`.
     private static final int WITH_OS_TYPE = 52;
     private static final long TICKS_PER_SECOND = 100;
-    /// Go's zero time.
+    /// Go's zero time, which is reported as the time of a missing sample.
     private static final String ZERO_TIME = "0001-01-01T00:00:00Z";
 
     private final ContainerServices host;
@@ -51,6 +52,7 @@ public final class StatisticsCalls {
     private final ContainerLookup lookup;
     private final ContainerEventPublisher watch;
 
+    /// Creates the handlers that report on this host's containers.
     public StatisticsCalls(ContainerServices host) {
         this.host = host;
         this.containers = host.containers();
@@ -58,6 +60,7 @@ public final class StatisticsCalls {
         this.watch = host.watch();
     }
 
+    /// Registers the handlers of a container's `/top`, `/changes` and `/stats`.
     public void routes(Router router) {
         router.on("GET", "/containers/{name}/top", this::top)
                 .on("GET", "/containers/{name}/changes", this::listChangedFiles)
@@ -106,7 +109,10 @@ public final class StatisticsCalls {
         }
     }
 
-    /// The rows of these processes. Containers choose their command lines, so only a bounded part is kept.
+    /// Returns the rows of the `ps` output that belong to the given PIDs.
+    ///
+    /// @throws HttpRefusal if the rows exceed 2 MiB; the size is limited because containers control the command
+    ///     lines
     private static ArrayNode readProcessRows(InputStream output, List<String> titles, Set<String> pids) throws IOException {
         ArrayNode processes = JsonBodies.object().putArray("Processes");
         int pid = titles.indexOf("PID");
@@ -125,7 +131,7 @@ public final class StatisticsCalls {
         return processes;
     }
 
-    /// The next line's first 128 KiB; empty at the end.
+    /// Reads the next line, truncated to 128 KiB; empty at the end of the stream.
     private static Optional<String> readLine(InputStream output) throws IOException {
         var line = new ByteArrayOutputStream();
         int next;
@@ -162,7 +168,7 @@ public final class StatisticsCalls {
         }
     }
 
-    /// Empty if the container does not run.
+    /// Measures a container's current resource usage; empty if the container is not running.
     private Optional<ContainerStatsSample> sample(Container container) throws IOException {
         Optional<Container> known = containers.find(container.id());
         if (known.isEmpty() || !(known.get().state() instanceof ContainerState.Running running)) {
@@ -183,7 +189,8 @@ public final class StatisticsCalls {
         }
     }
 
-    /// Empty if the process has ended meanwhile: its files are gone or unreadable.
+    /// Returns the network counters of a process by interface; empty if the process has just exited, so that the
+    /// files in `/proc` are missing or unreadable.
     private static SortedMap<String, InterfaceCounters> traffic(int pid) {
         try {
             return InterfaceCounters.of(pid);

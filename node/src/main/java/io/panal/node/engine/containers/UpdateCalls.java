@@ -26,18 +26,20 @@ import java.util.Optional;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// `docker update`: changes limits and the restart policy.
+/// Handles `docker update`, which changes a container's resource limits and restart policy.
 public final class UpdateCalls {
     private final Containers containers;
     private final ContainerLookup lookup;
     private final ContainerEventPublisher watch;
 
+    /// Creates the update handler for this host's containers.
     public UpdateCalls(ContainerServices host) {
         this.containers = host.containers();
         this.lookup = host.lookup();
         this.watch = host.watch();
     }
 
+    /// Registers the handler of `POST /containers/X/update`.
     public void routes(Router router) {
         router.on("POST", "/containers/{name}/update", this::update);
     }
@@ -75,9 +77,10 @@ public final class UpdateCalls {
         JsonBodies.respondJson(call, 200, node);
     }
 
-    /// CPU limits can be set as a quota or in CPUs; an update cannot switch between the two.
+    /// Rejects an update that switches between the two forms of a CPU limit: a quota with a period, and a number
+    /// of CPUs.
     ///
-    /// @param quota the container's present quota; 0 if its limit was set in CPUs
+    /// @param quota the container's current quota; 0 if the limit was set in CPUs
     private static void rejectMixedCpuLimits(Container container, long quota, Resources requested) throws IOException {
         ContainerLimits now = container.plan().host().limits();
         String id = container.id();
@@ -101,9 +104,9 @@ public final class UpdateCalls {
         return new HttpRefusal(409, "Cannot update container %s: %s".formatted(id, reason));
     }
 
-    /// Values that the request omits stay unchanged.
+    /// Returns the container's limits with an update applied. Values that the request omits stay unchanged.
     ///
-    /// @param quota the container's present quota
+    /// @param quota the container's current CPU quota
     private static ContainerLimits mergeLimits(Container container, long quota, Resources update) throws IOException {
         ContainerLimits before = container.plan().host().limits();
         ContainerLimits requested = ContainerCreation.updatableLimits(update, before.memoryBytes());
@@ -124,7 +127,8 @@ public final class UpdateCalls {
                 before.further().isEmpty() && extraLimits.equals(ExtraLimits.none()) ? Optional.empty() : Optional.of(extraLimits));
     }
 
-    /// The quota and the period may each come from this request or from an earlier one.
+    /// Returns the CPU limit after an update, in billionths of a CPU. The quota and the period may each come from
+    /// this request or from an earlier request.
     private static long nanoCpus(ContainerLimits before, long previousQuota, Resources update, ExtraLimits extraLimits) {
         if (update.nanoCpus() > 0) {
             return update.nanoCpus();
@@ -136,7 +140,10 @@ public final class UpdateCalls {
         return quota > 0 ? ContainerLimits.nanoCpus(quota, extraLimits.periodMicros()) : before.nanoCpus();
     }
 
-    /// Stores what only the details contain: the restart policy, and the form of the CPU limit.
+    /// Stores the updated values that only [ContainerDetails] holds: the restart policy, and the form of the CPU
+    /// limit.
+    ///
+    /// @throws HttpRefusal if the request sets the restart policy of a task's container
     private void updateDetails(Container container, UpdateContainer update) throws IOException {
         ContainerDetails details = ContainerDetails.of(container);
         Optional<RestartPolicy> policy =

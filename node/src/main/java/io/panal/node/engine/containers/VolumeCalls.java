@@ -23,9 +23,10 @@ import java.util.stream.Collectors;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// `/volumes`, with the driver `local`.
+/// Handles the `/volumes` routes for this host's volumes, which all use the driver `local`.
 public final class VolumeCalls {
     private static final List<String> FILTERS = List.of("dangling", "driver", "label", "name");
+    /// The first minor API version in which a prune keeps named volumes by default.
     private static final int PRUNE_KEEPS_NAMED_SINCE = 42;
 
     private final Volumes volumes;
@@ -33,6 +34,9 @@ public final class VolumeCalls {
     private final ContainerVolumes containerVolumes;
     private final EventFeed events;
 
+    /// Creates the handlers for this host's volumes.
+    ///
+    /// @param events the feed that receives prune events
     public VolumeCalls(Volumes volumes, ContainerVolumes containerVolumes, Containers containers, EventFeed events) {
         this.volumes = volumes;
         this.containerVolumes = containerVolumes;
@@ -40,6 +44,7 @@ public final class VolumeCalls {
         this.events = events;
     }
 
+    /// Registers the handlers that list, create, prune, inspect and remove volumes.
     public void routes(Router router) {
         router.on("GET", "/volumes", this::list)
                 .on("POST", "/volumes/create", this::create)
@@ -87,7 +92,9 @@ public final class VolumeCalls {
         JsonBodies.respondJson(call, 201, toJson(containerVolumes.ensure(request, body.labels())));
     }
 
-    /// @throws HttpRefusal if such a volume is impossible
+    /// Returns the volume with this name.
+    ///
+    /// @throws HttpRefusal with status 404 if there is no such volume
     private Volumes.Volume require(String name) throws IOException {
         return volumes.find(name).orElseThrow(() -> new HttpRefusal(404, "get %s: no such volume".formatted(name)));
     }
@@ -123,9 +130,12 @@ public final class VolumeCalls {
         JsonBodies.respondEmpty(call, 204);
     }
 
-    /// Anonymous volumes have names of 64 digits; only these are removed, unless the request says `all`. Volumes
-    /// with options stay, as in Docker: their data is elsewhere, and only the options tell where.
-    /// A replaced copy stays too: a nightly prune would delete its last rows before anybody is awake.
+    /// Removes the unused volumes that match the filters, and responds with the names and the reclaimed space.
+    ///
+    /// Only anonymous volumes, whose names have 64 digits, are removed unless the request sets `all`. Volumes with
+    /// options stay, as in Docker: the data is elsewhere, and only the options record where. A replaced copy of a
+    /// pinned volume stays too: a nightly prune would delete the copy's last writes before an operator could
+    /// react.
     private void prune(Call call) throws IOException {
         Filters filters = Filters.of(call.query(), List.of("all", "label", "label!"));
         PruneFilters pruneFilters = new PruneFilters(filters, Optional.empty());

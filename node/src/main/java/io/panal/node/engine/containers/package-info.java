@@ -1,6 +1,6 @@
-/// Routes for containers, their streams and processes, and volumes.
+/// Serves the API routes for containers, container streams and processes, and volumes.
 ///
-/// **Invariant:** only converts requests and answers; `node/host` and the module `containers` do the work.
+/// **Invariant:** only converts requests and responses; `node/host` and the module `containers` do the work.
 @NullMarked
 package io.panal.node.engine.containers;
 

@@ -27,18 +27,25 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Reads JSON bodies and writes JSON answers.
+/// Reads JSON request bodies and writes JSON responses.
 public final class JsonBodies {
+    /// The size from which a JSON array is streamed instead of buffered.
     private static final int BUFFERED_BYTES = 64 << 10;
+    /// The number of array elements that a thread streams before yielding the CPU.
     private static final int ELEMENTS_PER_YIELD = 500;
     private static final byte[] LIST_END = {']', '\n'};
 
     private JsonBodies() {}
 
+    /// Returns a new, empty JSON object.
     public static ObjectNode object() {
         return JsonNodeFactory.instance.objectNode();
     }
 
+    /// Responds with a value as one line of JSON. A successful response is reduced to the part that the calling
+    /// user may see.
+    ///
+    /// @throws HttpRefusal with status 404 if the value is hidden from the user
     public static void respondJson(Call call, int status, Object value) throws IOException {
         byte[] json = Codec.JSON.write(
                 status >= 300 ? value : Caller.filterResponse(value).orElseThrow(() -> new HttpRefusal(404, "not found")));
@@ -47,7 +54,8 @@ public final class JsonBodies {
         send(call, status, line);
     }
 
-    /// Sends a user's large response as a stream, so that it stays charged until the client has read it.
+    /// Sends serialized JSON. A large response to a user's `GET` is streamed, so that the memory stays charged to
+    /// the user until the client has read the response.
     private static void send(Call call, int status, byte[] json) throws IOException {
         // The response to a change must not fail after the change was made.
         if (call.exchange().method().equals("GET") && Caller.chargeDocument(json.length)) {
@@ -59,10 +67,12 @@ public final class JsonBodies {
         }
     }
 
+    /// Responds with a status code and no body.
     public static void respondEmpty(Call call, int status) throws IOException {
         call.exchange().respondEmpty(status);
     }
 
+    /// Sends a result of the cluster API as the HTTP response, with a JSON body if the result has a body.
     public static void respond(Call call, ApiResult.HttpResult response) throws IOException {
         Optional<JsonNode> body = response.body();
         if (body.isPresent()) {
@@ -72,7 +82,8 @@ public final class JsonBodies {
         }
     }
 
-    /// Answers with an array. Sends a long one while its elements are created, as fast as the client reads.
+    /// Responds with a JSON array of the elements that the calling user may see. A long array is streamed while
+    /// the elements are created, as fast as the client reads.
     @SuppressWarnings("ThreadPriorityCheck") // yielding is defined for virtual threads
     public static void respondArray(Call call, Iterator<? extends JsonNode> all) throws IOException {
         Iterator<? extends JsonNode> elements = StreamSupport.stream(Spliterators.spliteratorUnknownSize(all, 0), false)
@@ -93,7 +104,8 @@ public final class JsonBodies {
             for (long count = 1; elements.hasNext(); count++) {
                 writeNext(elements, out);
                 if (count % ELEMENTS_PER_YIELD == 0) {
-                    // Java does not preempt virtual threads, and those that receive heartbeats share its few carriers.
+                    // Java does not preempt virtual threads, and the threads that receive heartbeats share the
+                    // same few carrier threads.
                     Thread.yield();
                 }
             }
@@ -101,12 +113,13 @@ public final class JsonBodies {
         }
     }
 
-    /// Makes an element of an array.
+    /// Converts an object to an element of a JSON array response.
     public interface ElementMapper<T> {
+        /// Returns the JSON array element that represents `source`.
         JsonNode toJson(T source) throws IOException;
     }
 
-    /// Answers with an array that has one element for each source. The memory holds one element at a time.
+    /// Responds with a JSON array that has one element for each source. Only one element is in memory at a time.
     public static <T> void respondArray(Call call, List<T> sources, ElementMapper<T> element) throws IOException {
         try {
             respondArray(
@@ -134,7 +147,9 @@ public final class JsonBodies {
         }
     }
 
-    /// Returns the body as text; refuses a content type other than JSON.
+    /// Returns the request body as a string.
+    ///
+    /// @throws HttpRefusal with status 400 if the body declares a content type other than JSON
     public static String readString(Call call) throws IOException {
         String type = call.exchange().header("Content-Type").orElse("");
         byte[] body = call.exchange().bodyBytes();
@@ -147,15 +162,17 @@ public final class JsonBodies {
         return new String(body, StandardCharsets.UTF_8);
     }
 
-    /// Reads the body into a record.
+    /// Parses the JSON request body into a record.
     ///
     /// @throws ApiRefusal if a field is not supported or has the wrong type
     public static <T extends Record> T read(Call call, Class<T> type) throws IOException {
         return HostRequests.read(readString(call), type).body();
     }
 
-    /// Returns the body as an object that finds its fields by names in any case. An empty body and `null` count
-    /// as `{}`.
+    /// Parses the request body into a JSON object with case-insensitive field names. An empty body and `null`
+    /// count as `{}`.
+    ///
+    /// @throws HttpRefusal with status 400 if the body is not a valid JSON object
     public static ObjectNode body(Call call) throws IOException {
         String text = readString(call);
         if (text.isBlank()) {

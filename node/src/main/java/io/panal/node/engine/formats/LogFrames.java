@@ -13,43 +13,52 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Map;
 
-/// Writes output for Docker's clients: with a header of eight bytes before each piece, or unchanged for a terminal.
+/// Writes container output in Docker's stream format: multiplexed frames with an eight-byte header, or raw bytes
+/// for a terminal.
 ///
-/// Thread-safe; pieces are never mixed.
+/// Thread-safe; frames are never interleaved.
 public final class LogFrames {
+    /// The media type of a stream with stdout and stderr frames.
     public static final String MULTIPLEXED = "application/vnd.docker.multiplexed-stream";
+    /// The media type of a terminal's stream, which has no frames.
     public static final String RAW = "application/vnd.docker.raw-stream";
 
     private static final int DAEMON_ERROR_STREAM = 3;
     private static final int HEADER_BYTES = 8;
-    /// Logs divide lines at 16 KiB; the rest is for the time and the attributes. Longer pieces are not copied.
+    /// The largest payload that is copied behind the frame header, for a single write. Logs split lines at 16 KiB;
+    /// the rest is for the timestamp and the attributes.
     private static final int LONGEST_LINE_BYTES = 20 << 10;
 
     private final OutputStream out;
     private final boolean raw;
 
+    /// Creates a writer on a response stream.
+    ///
+    /// @param raw whether to omit the frame headers, as for a container with a terminal
     public LogFrames(OutputStream out, boolean raw) {
         this.out = out;
         this.raw = raw;
     }
 
-    /// The media type of a stream; clients before API 1.42 always get the raw one.
+    /// Returns the `Content-Type` of an output stream. Clients before API 1.42 always get the raw type.
     public static String mediaType(boolean raw, boolean supportsMultiplexed) {
         return raw || !supportsMultiplexed ? RAW : MULTIPLEXED;
     }
 
-    /// Sends one piece at once.
+    /// Writes one frame of output and flushes immediately.
     public synchronized void send(LogStream stream, byte[] bytes) throws IOException {
         write(stream, bytes);
         out.flush();
     }
 
-    /// Writes a stream's content.
+    /// A callback that writes the content of a log response.
     public interface Source {
+        /// Writes the whole log output to the client.
         void send() throws IOException;
     }
 
-    /// Runs a source. If it fails, the client learns why, and fails too.
+    /// Runs a source, and sends an I/O failure to the client as an error frame, so that the client fails too.
+    /// Disconnects and interrupts are rethrown.
     public void runReportingErrors(Source source) throws IOException {
         try {
             source.send();
@@ -62,9 +71,9 @@ public final class LogFrames {
         }
     }
 
-    /// Ends the output with an error, which the client prints before it fails.
+    /// Ends the output with an error, which the client prints before failing.
     ///
-    /// @throws IOException for a terminal, whose stream has no frame for errors: the response must break off
+    /// @throws IOException for a terminal, whose stream has no error frame, so that the response must be aborted
     public synchronized void fail(String reason) throws IOException {
         write(DAEMON_ERROR_STREAM, (reason + "\n").getBytes(StandardCharsets.UTF_8));
         out.flush();
@@ -73,7 +82,7 @@ public final class LogFrames {
         }
     }
 
-    /// Buffers a piece until [#flush] or until the buffer is full.
+    /// Writes one frame of output, which stays buffered until [#flush] or until the buffer is full.
     public synchronized void write(LogStream stream, byte[] bytes) throws IOException {
         int kind = switch (stream) {
             case STDOUT -> 1;
@@ -82,7 +91,10 @@ public final class LogFrames {
         write(kind, bytes);
     }
 
-    /// A log's frame is one write, and so one chunk, as from dockerd: rsyslog's `imdocker` reads one of each chunk.
+    /// Writes one frame for a numeric stream type.
+    ///
+    /// A log frame takes a single write, and so forms one HTTP chunk, as in dockerd: rsyslog's `imdocker` reads
+    /// only one frame from each chunk.
     private void write(int kind, byte[] bytes) throws IOException {
         if (raw) {
             out.write(bytes);
@@ -99,9 +111,9 @@ public final class LogFrames {
         }
     }
 
-    /// Writes the lines of a log, and sends them whenever it pauses.
+    /// Returns a receiver that writes each log line as a frame, and flushes whenever the log pauses.
     ///
-    /// @param context attributes of each line, in addition to those of the log
+    /// @param context the attributes to add to each line, besides the log's own attributes
     public LogReceiver logReceiver(LogOptions options, Map<String, String> context) {
         return new LogReceiver() {
             private String attributes = LogPlan.details(context);
@@ -123,6 +135,7 @@ public final class LogFrames {
         };
     }
 
+    /// Sends the buffered frames to the client.
     public synchronized void flush() throws IOException {
         out.flush();
     }

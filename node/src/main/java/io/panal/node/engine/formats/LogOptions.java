@@ -7,11 +7,14 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 
-/// The options of a request for logs.
+/// The options of a request for container or service logs.
 ///
-/// @param timestamps whether each line begins with its time
-/// @param details whether each line begins with its attributes
+/// @param timestamps whether each line begins with a timestamp
+/// @param details whether each line begins with the log attributes
 public record LogOptions(LogQuery query, boolean timestamps, boolean details) {
+    /// Parses the query parameters of a logs request.
+    ///
+    /// @throws HttpRefusal with status 400 if neither `stdout` nor `stderr` is selected
     public static LogOptions of(Query query) throws HttpRefusal {
         boolean stdout = query.isSet("stdout");
         boolean stderr = query.isSet("stderr");
@@ -30,15 +33,15 @@ public record LogOptions(LogQuery query, boolean timestamps, boolean details) {
                 query.isSet("details"));
     }
 
-    /// Anything but a number means all lines, as in Docker.
+    /// Parses the `tail` parameter. Returns -1, which means all lines, for anything but a number, as in Docker.
     private static long parseTail(String text) {
         boolean number = !text.isEmpty() && text.length() < 18 && text.chars().allMatch(c -> c >= '0' && c <= '9');
         return number ? Long.parseLong(text) : -1;
     }
 
-    /// Formats a line.
+    /// Returns a log line, prefixed with the timestamp and the attributes if the client requested these.
     ///
-    /// @param attributes `name=value,...`, included if details are asked for
+    /// @param attributes the attributes as `name=value,...`
     public byte[] formatLine(Instant time, String attributes, ByteBuffer text) {
         String before = (timestamps ? Times.formatWithNanos(time) + " " : "") + (details ? attributes + " " : "");
         byte[] head = before.getBytes(StandardCharsets.UTF_8);

@@ -14,16 +14,20 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Sends progress as JSON lines. The response begins with the first line, so that an earlier error keeps its status.
+/// Streams the progress of an operation such as a pull to the client, as JSON lines.
+///
+/// The response begins only with the first line, so that an earlier error can still set the HTTP status.
 public final class ProgressLines {
     private final Exchange exchange;
     private Optional<OutputStream> out = Optional.empty();
     private Optional<IOException> writeFailure = Optional.empty();
 
+    /// Creates a progress stream for a request, without beginning the response.
     public ProgressLines(Exchange exchange) {
         this.exchange = exchange;
     }
 
+    /// Sends one progress line. Interrupts the calling thread if the client has disconnected.
     public void accept(PullProgress line) {
         send(line.json());
     }
@@ -42,25 +46,29 @@ public final class ProgressLines {
         }
     }
 
-    /// Sends a text that the client prints unchanged.
+    /// Sends a `stream` message, which the client prints unchanged.
     public void sendText(String text) {
         ObjectNode node = JsonBodies.object();
         node.put("stream", text);
         send(node.toString());
     }
 
-    /// Sends data that the client stores but does not print.
+    /// Sends an `aux` message: data that the client stores but does not print.
     public void sendAux(ObjectNode data) {
         ObjectNode node = JsonBodies.object();
         node.set("aux", data);
         send(node.toString());
     }
 
+    /// Ends the stream with an error line, or throws the error if the response has not begun.
     public void fail(HttpRefusal refusal) throws IOException {
         fail(refusal, 0);
     }
 
-    /// Sends the failure to the client, which otherwise would only see its stream end.
+    /// Reports a failure to the client, which would otherwise only see the stream end. Disconnects and interrupts
+    /// are rethrown.
+    ///
+    /// @throws HttpRefusal with the matching status, if the response has not begun
     public void fail(IOException failure) throws IOException {
         switch (failure) {
             case ClientGoneException gone -> throw gone;
@@ -72,7 +80,9 @@ public final class ProgressLines {
         }
     }
 
-    /// @param code exit code of the command that failed; 0 if there was none
+    /// Ends the stream with an error line and an exit code, or throws the error if the response has not begun.
+    ///
+    /// @param code the exit code of the command that failed; 0 if no command failed
     public void fail(HttpRefusal refusal, int code) throws IOException {
         if (out.isEmpty()) {
             throw refusal;
@@ -80,7 +90,8 @@ public final class ProgressLines {
         sendErrorAndClose(refusal, code);
     }
 
-    /// Sends the failure as a line even if it is the first, for requests whose clients look for it only there.
+    /// Sends an error as a JSON line even if the response has not begun, for requests whose clients look for
+    /// errors only in the stream.
     public void failInStream(HttpRefusal refusal) throws IOException {
         sendErrorAndClose(refusal, 0);
     }
@@ -98,6 +109,7 @@ public final class ProgressLines {
         close();
     }
 
+    /// Ends the response, if any line has been sent.
     public void close() throws IOException {
         if (out.isPresent()) {
             out.get().close();

@@ -15,13 +15,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Selects what a `prune` removes, by label and age.
+/// Selects the objects that a `prune` removes, by label and age.
 ///
-/// @param until keeps what was created later
+/// @param until the cutoff time: only objects created earlier are removed; empty for any age
 public record PruneFilters(Filters filters, Optional<Instant> until) {
 
-    /// @param extraKeys keys that are accepted beside `label`, `label!` and `until`
-    /// @throws HttpRefusal for an unreadable time; nothing is removed then
+    /// Parses the `filters` parameter of a prune request.
+    ///
+    /// @param extraKeys the filter keys that are accepted besides `label`, `label!` and `until`
+    /// @throws HttpRefusal if a time is invalid or `until` is repeated; nothing is removed then
     public static PruneFilters of(Query query, Instant now, String... extraKeys) throws HttpRefusal {
         List<String> accepted = new ArrayList<>(List.of("label", "label!", "until"));
         accepted.addAll(List.of(extraKeys));
@@ -32,7 +34,7 @@ public record PruneFilters(Filters filters, Optional<Instant> until) {
         return new PruneFilters(filters, earliestUntil(filters, now));
     }
 
-    /// The earliest of the times under `until`.
+    /// Returns the earliest time among the `until` filters; empty without such a filter.
     public static Optional<Instant> earliestUntil(Filters filters, Instant now) throws HttpRefusal {
         List<Instant> times = new ArrayList<>();
         for (String text : filters.all("until")) {
@@ -41,14 +43,15 @@ public record PruneFilters(Filters filters, Optional<Instant> until) {
         return times.stream().min(Instant::compareTo);
     }
 
-    /// Whether labels and age allow the removal.
+    /// Returns whether an object with these labels and this creation time may be pruned.
     public boolean matches(Map<String, String> labels, Instant createdAt) {
         return filters.matchesLabels("label", labels)
                 && (filters.all("label!").isEmpty() || !filters.matchesLabels("label!", labels))
                 && until.map(createdAt::isBefore).orElse(true);
     }
 
-    /// Reads `10m` or `1h30m` (ago), a date, or a time as in [Times].
+    /// Parses the value of an `until` filter: a duration before now such as `10m` or `1h30m`, a date, or a time as
+    /// in [Times].
     private static Instant parseTime(String text, Instant now) throws HttpRefusal {
         // Docker takes `0` for a time, not for a duration.
         Optional<Duration> ago = text.equals("0") ? Optional.empty() : Durations.parse(text);

@@ -5,10 +5,12 @@ import io.panal.http.HttpRefusal;
 import io.panal.images.client.RegistryException;
 import io.panal.network.local.InvalidNetworkException;
 
-/// Converts failures to errors with Docker's statuses.
+/// Converts the exceptions of other modules to HTTP errors with Docker's status codes.
 public final class Refusals {
     private Refusals() {}
 
+    /// Converts a failed container or image operation to an HTTP error, whose status depends on the failure's
+    /// reason.
     public static HttpRefusal of(ContainersException failure) {
         int status = switch (failure.reason()) {
             case MISSING -> 404;
@@ -20,6 +22,7 @@ public final class Refusals {
         return new HttpRefusal(status, failure.text());
     }
 
+    /// Converts a rejected network operation to an HTTP error, whose status depends on the failure's reason.
     public static HttpRefusal of(InvalidNetworkException refused) {
         int status = switch (refused.reason()) {
             case INVALID -> 400;
@@ -31,6 +34,7 @@ public final class Refusals {
         return new HttpRefusal(status, String.valueOf(refused.getMessage()));
     }
 
+    /// Converts a failed registry request to an HTTP error with the same status and message.
     public static HttpRefusal of(RegistryException failure) {
         return new HttpRefusal(failure.status(), String.valueOf(failure.getMessage()));
     }

@@ -9,14 +9,17 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Optional;
 
-/// Reads and formats times like Docker's clients.
+/// Parses and formats timestamps in the formats of Docker's clients.
 public final class Times {
     private static final DateTimeFormatter NANOSECONDS =
             DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSSSSSSS'Z'").withZone(ZoneOffset.UTC);
 
     private Times() {}
 
-    /// Reads `1700000000`, `1700000000.123456789` or RFC 3339; returns empty for an empty text and for 0.
+    /// Parses Unix seconds (`1700000000`, `1700000000.123456789`) or RFC 3339. Returns empty for an empty string
+    /// and for `0`.
+    ///
+    /// @throws HttpRefusal with status 400 for any other format
     public static Optional<Instant> parse(String text) throws HttpRefusal {
         if (text.isEmpty() || text.equals("0")) {
             return Optional.empty();
@@ -36,7 +39,7 @@ public final class Times {
         }
     }
 
-    /// Returns RFC 3339 with all nine decimal digits, as in logs.
+    /// Formats a time as RFC 3339 in UTC with all nine decimal digits, as in logs.
     static String formatWithNanos(Instant at) {
         return NANOSECONDS.format(at);
     }

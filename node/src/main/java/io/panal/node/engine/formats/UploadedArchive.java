@@ -5,7 +5,8 @@ import io.panal.kernel.system.FileTrees;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/// A client's archive on this host's disk, decompressed, until it is closed. [UploadedArchives] creates them.
+/// A tar archive that a client has uploaded, stored decompressed in a temporary directory that [#close] deletes.
+/// Created by [UploadedArchives].
 public record UploadedArchive(Path directory, Path archive) implements Builds.TemporaryDirectory {
     @Override
     public void close() throws IOException {

@@ -8,16 +8,17 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// Stores clients' archives in the daemon's own directory, which no other daemon cleans up.
+/// Stores the archives that clients upload in this daemon's own directory, which no other daemon cleans up.
 ///
-/// @param root directory on a disk; `/tmp` is in memory on many hosts
+/// @param root a directory on disk, because `/tmp` is in memory on many hosts
 public record UploadedArchives(Path root) {
-    /// Creates a directory for files, without an archive.
+    /// Creates a temporary directory in which the archive file does not exist yet.
     public UploadedArchive createEmpty() throws IOException {
         Path directory = Files.createTempDirectory(Files.createDirectories(root), "archive-");
         return new UploadedArchive(directory, directory.resolve("archive.tar"));
     }
 
+    /// Decompresses a request body into a new temporary directory. The caller must close the result.
     public UploadedArchive store(InputStream body) throws IOException {
         UploadedArchive upload = createEmpty();
         try (InputStream in = PlainArchive.of(body);
@@ -30,7 +31,8 @@ public record UploadedArchives(Path root) {
         return upload;
     }
 
-    /// Removes what a killed daemon left. Call it before creating the first archive.
+    /// Deletes the archives that a killed daemon has left behind. Call this method before creating the first
+    /// archive.
     public void clear() throws IOException {
         FileTrees.delete(root);
     }

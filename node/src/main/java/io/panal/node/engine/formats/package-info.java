@@ -1,6 +1,7 @@
-/// The formats that several groups of routes read and write: JSON, times, filters, progress, logs, archives, errors.
+/// Parses and writes the formats that several groups of Engine API routes share: JSON, times, filters, progress,
+/// logs, archives and errors.
 ///
-/// **Invariant:** knows no path.
+/// **Invariant:** no class here depends on a request's URL path.
 @NullMarked
 package io.panal.node.engine.formats;
 

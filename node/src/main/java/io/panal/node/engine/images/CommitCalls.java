@@ -34,7 +34,7 @@ import java.util.regex.Pattern;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// `docker commit` and `docker import`.
+/// Handles `docker commit` and `docker import`, which create an image from a container or from a tar archive.
 public final class CommitCalls {
     private static final Logger LOG = System.getLogger(CommitCalls.class.getName());
     private static final Pattern IMAGE_CONFIG_FIELDS = Pattern.compile(
@@ -44,16 +44,21 @@ public final class CommitCalls {
     private final EventFeed events;
     private final UploadedArchives uploads;
 
+    /// Creates the commit and import handlers for this host.
+    ///
+    /// @param uploads the temporary storage for imported archives
     public CommitCalls(ContainerServices host, UploadedArchives uploads) {
         this.host = host;
         this.events = host.events();
         this.uploads = uploads;
     }
 
+    /// Registers the handler of `POST /commit`.
     public void routes(Router router) {
         router.on("POST", "/commit", this::commit);
     }
 
+    /// Returns the name under which to store the new image; an internal name if the repository is empty.
     private static List<String> storeNames(String repository, String tag) throws HttpRefusal {
         if (repository.isEmpty()) {
             return List.of(newInternalName());
@@ -61,12 +66,14 @@ public final class CommitCalls {
         return List.of(RegistryCalls.parseNewName(repository, tag).storeName());
     }
 
-    /// Returns a name for an image that its user did not name.
+    /// Generates a unique store name for an image that the user did not name.
     public static String newInternalName() {
         return ImageStore.UNNAMED + UUID.randomUUID();
     }
 
-    /// @param defaultComment comment for the image if the request has none
+    /// Parses the comment, author and Dockerfile changes of a commit or import request.
+    ///
+    /// @param defaultComment the image's comment if the request has no comment
     private static Commit parseCommit(Call call, List<String> names, String defaultComment) {
         String comment = call.query().text("comment") + call.query().text("message");
         return new Commit(
@@ -110,7 +117,8 @@ public final class CommitCalls {
         }
     }
 
-    /// The settings that the request's body gives to the image. Clients may send all that `inspect` has shown.
+    /// Parses the image settings in a commit request's body. Other fields are ignored, because clients may send
+    /// the whole `Config` from `inspect`.
     private static ContainerConfig parseImageConfig(Call call) throws IOException {
         ObjectNode kept = JsonBodies.object();
         for (Map.Entry<String, JsonNode> field : JsonBodies.body(call).properties()) {
@@ -121,7 +129,8 @@ public final class CommitCalls {
         return HostRequests.read(kept.toString(), ContainerConfig.class).body();
     }
 
-    /// A container that has just ended cannot be paused and need not be.
+    /// Pauses a container for a commit, and returns whether that succeeded. A container that has just exited
+    /// cannot be paused, and needs no pause.
     private boolean tryPause(String id) {
         try {
             host.containers().pause(id);
@@ -132,7 +141,7 @@ public final class CommitCalls {
         }
     }
 
-    /// `POST /images/create` with an archive.
+    /// Handles `docker import`: `POST /images/create` with a root file system archive as the body.
     void importArchive(Call call) throws IOException {
         if (!call.query().text("fromSrc").equals("-")) {
             throw new HttpRefusal(

@@ -15,20 +15,21 @@ import java.util.Set;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 
-/// Finds images' parents: a parent is an image whose history is the beginning of the child's, as the classic builder
-/// creates them.
+/// Finds the parents of images. A parent is an image whose history is a prefix of the child's history, as the
+/// classic builder produces.
 ///
-/// Images built with BuildKit have no parents, nor do the steps in its cache.
+/// Images built with BuildKit have no parents, nor do the steps in BuildKit's cache.
 final class ImageAncestry {
-    /// Images by their history.
+    /// The stored images, by the digest of the complete history.
     private final Map<String, ImageJson.NamedImage> imagesByHistory = new HashMap<>();
-    /// For each image, a name for its history up to each step.
+    /// Maps each image ID to the digests of all prefixes of the image's history, shortest first.
     private final Map<String, List<String>> historyDigestsById = new HashMap<>();
     private final Set<String> parentIds = new HashSet<>();
 
     private final Set<String> buildKitImageIds = new HashSet<>();
     private final Map<String, ImageJson.NamedImage> imagesById = new HashMap<>();
-    /// For each image, the id that its last commit has recorded, because several images can have one history.
+    /// Maps each image ID to the parent ID that the last commit has recorded. Needed because several images can
+    /// have the same history.
     private final Map<String, String> recordedParents = new HashMap<>();
 
     ImageAncestry(ImageStore store, List<ImageJson.NamedImage> allImages) throws ContainersException {
@@ -53,6 +54,7 @@ final class ImageAncestry {
         return image.image().configuration().id();
     }
 
+    /// Returns a chained digest for each step of a history, which identifies the history up to that step.
     private static List<String> historyDigests(JsonNode history) {
         List<String> steps = new ArrayList<>();
         String before = "";
@@ -75,13 +77,13 @@ final class ImageAncestry {
         }
     }
 
-    /// Whether BuildKit created the image.
+    /// Returns whether BuildKit created the image, according to the last entry of the image's history.
     boolean isFromBuildKit(ImageJson.NamedImage image) {
         return buildKitImageIds.contains(id(image));
     }
 
-    /// Returns the image after each step of a history, newest first; empty for steps whose image is not stored
-    /// here.
+    /// Returns the image that resulted from each step of an image's history, newest first. An element is empty if
+    /// that step's image is not stored on this host.
     List<Optional<ImageJson.NamedImage>> lineage(ImageJson.NamedImage image) {
         List<Optional<ImageJson.NamedImage>> line = new ArrayList<>();
         boolean isCached = isFromBuildKit(image);
@@ -92,6 +94,7 @@ final class ImageAncestry {
         return line;
     }
 
+    /// Returns the image whose history has the digest `step`, preferring the recorded parent of `image`.
     private Optional<ImageJson.NamedImage> ancestorAt(String step, ImageJson.NamedImage image) {
         String recorded = recordedParents.getOrDefault(id(image), "");
         List<String> recordedSteps = historyDigestsById.getOrDefault(recorded, List.of());
@@ -103,7 +106,7 @@ final class ImageAncestry {
         return lineage(image).stream().skip(1).flatMap(Optional::stream).findFirst();
     }
 
-    /// Whether another image is based on this one.
+    /// Returns whether the image is the parent of another stored image.
     boolean hasChildren(ImageJson.NamedImage image) {
         return parentIds.contains(id(image));
     }

@@ -40,7 +40,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// `/images`.
+/// Handles the `/images` routes, which list, pull, inspect, tag, push, remove and prune this host's images.
 public final class ImageCalls {
     private static final List<String> FILTERS = List.of("before", "dangling", "label", "reference", "since", "until");
 
@@ -54,6 +54,10 @@ public final class ImageCalls {
     private final CommitCalls commits;
     private final ServiceImages services;
 
+    /// Creates the handlers for this host's images.
+    ///
+    /// @param services the source of the images that a prune must keep for services
+    /// @param commits the handler of `docker import`
     public ImageCalls(
             LocalImages images, ServiceImages services, Containers containers, EventFeed events, CommitCalls commits) {
         this.commits = commits;
@@ -67,6 +71,7 @@ public final class ImageCalls {
         this.events = events;
     }
 
+    /// Registers the handlers of the `/images` routes, except for save and load.
     public void routes(Router router) {
         router.on("GET", "/images/json", this::list)
                 .on("POST", "/images/create", this::pullOrImport)
@@ -127,6 +132,7 @@ public final class ImageCalls {
         });
     }
 
+    /// Returns the creation times of the images that a `before` or `since` filter names.
     private Stream<Instant> creationTimes(Filters filters, String key) throws IOException {
         List<Instant> times = new ArrayList<>();
         for (String name : filters.all(key)) {
@@ -199,8 +205,8 @@ public final class ImageCalls {
         }
     }
 
-    /// Without a tag, returns all tags of the repository, for `docker pull --all-tags`; only the latest if no
-    /// registry answers.
+    /// Returns the name itself if a tag or digest is present, otherwise all tags of the repository, for
+    /// `docker pull --all-tags`. Falls back to `latest` if the registry is unreachable.
     private List<Reference> referencesToPull(Reference name, RegistryCredentials credentials) throws IOException {
         if (name.tag().isPresent() || name.digest().isPresent()) {
             return List.of(name);
@@ -227,7 +233,8 @@ public final class ImageCalls {
         JsonBodies.respondEmpty(call, 201);
     }
 
-    /// Without a tag, pushes all tags of the repository.
+    /// Pushes an image to a registry and streams the progress. A name without a tag pushes all local tags of the
+    /// repository.
     private void push(Call call) throws IOException {
         ImageParameters.Push parameters = call.read(ImageParameters.Push.class);
         Reference name = RegistryCalls.parseReference(call.name("name"), parameters.tag());
@@ -264,7 +271,8 @@ public final class ImageCalls {
         }
     }
 
-    /// Given a name, removes only this name, and the image with its last one; given an id, removes all names.
+    /// Handles `docker rmi`. A request by name removes only that name, and deletes the image with the last name. A
+    /// request by ID removes all names.
     private void remove(Call call) throws IOException {
         String nameOrId = call.name("name");
         if (nameOrId.isBlank()) {
@@ -320,7 +328,8 @@ public final class ImageCalls {
         JsonBodies.respondJson(call, 200, deleted);
     }
 
-    /// Removes all names, because any of them would keep the damaged blobs, and a pull would use these again.
+    /// Deletes a corrupt image with all names, and returns the response entries. Any remaining name would keep the
+    /// damaged blobs, which a pull would then reuse.
     private ArrayNode deleteDamaged(String digest, List<String> imageNames) throws IOException {
         ArrayNode deleted = JsonBodies.object().putArray("deleted");
         for (String name : imageNames) {
@@ -331,7 +340,8 @@ public final class ImageCalls {
         return deleted;
     }
 
-    /// The image's digest names in a repository, if its last tag there is removed.
+    /// Returns an image's `repository@digest` names that must be removed with the image's last tag in that
+    /// repository; empty while another tag remains.
     private static List<String> orphanedDigestNames(List<String> names, Reference removedName) {
         List<String> others =
                 names.stream().filter(name -> !name.equals(removedName.storeName())).toList();
@@ -355,7 +365,7 @@ public final class ImageCalls {
         }
     }
 
-    /// The images of the classic builder's steps that led only to this image, nearest first.
+    /// Returns the classic builder's intermediate images that only this image depends on, nearest first.
     private List<ImageJson.NamedImage> prunableParents(ImageJson.NamedImage image) throws IOException {
         List<ImageJson.NamedImage> left = new ArrayList<>(imageJson.all());
         List<ImageJson.NamedImage> parents = new ArrayList<>();
@@ -374,7 +384,9 @@ public final class ImageCalls {
         return parents;
     }
 
-    /// @return size in bytes of the files that only this image has
+    /// Deletes an image and the given parents, and appends the `Untagged` and `Deleted` entries to the response.
+    ///
+    /// @return the image's size in bytes, which is reported as reclaimed space
     private long delete(ImageJson.NamedImage image, List<ImageJson.NamedImage> parents, ArrayNode deleted) throws IOException {
         List<ImageJson.NamedImage> all = new ArrayList<>(List.of(image));
         all.addAll(parents);

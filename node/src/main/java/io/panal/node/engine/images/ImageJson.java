@@ -23,17 +23,19 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Images as the Engine API shows them. One image is one configuration, whatever names and manifests refer to it.
+/// Converts images to the JSON of the Engine API. The API counts each image configuration as one image, however
+/// many names and manifests refer to the configuration.
 public final class ImageJson {
     private final ImageStore store;
 
+    /// Creates a converter that reads the images of a store.
     public ImageJson(ImageStore store) {
         this.store = store;
     }
 
-    /// An image with all its names.
+    /// An image with all names that refer to the same image ID.
     ///
-    /// @param names names in the store
+    /// @param names the names in the image store, including digest names and internal names
     public record NamedImage(StoredImage image, List<String> names) {
         List<String> tags() {
             return names.stream()
@@ -42,7 +44,8 @@ public final class ImageJson {
                     .toList();
         }
 
-        /// A filter by name also hides the image's other names.
+        /// Returns a copy with only the names that match a `reference` filter, because that filter also hides
+        /// an image's other names.
         NamedImage withMatchingNames(ImagePatterns patterns) {
             var kept = patterns.filterNames(
                     Stream.concat(tags().stream(), digests().stream()).toList());
@@ -53,7 +56,7 @@ public final class ImageJson {
                             .toList());
         }
 
-        /// Whether this is only the result of a build's step.
+        /// Returns whether the image is only the intermediate result of a build step.
         boolean isBuildStep() {
             return names.stream().allMatch(name -> name.startsWith(ImageStore.BUILD_STEP));
         }
@@ -66,7 +69,7 @@ public final class ImageJson {
         }
     }
 
-    /// All images, newest first.
+    /// Returns all stored images, grouped by image ID, newest first.
     public List<NamedImage> all() throws ContainersException {
         Map<String, List<StoredImage>> byId = new LinkedHashMap<>();
         for (StoredImage image : store.list()) {
@@ -94,7 +97,9 @@ public final class ImageJson {
                 .orElse(new NamedImage(image, image.names()));
     }
 
-    /// An entry of `GET /images/json`.
+    /// Returns an image's entry for `GET /images/json`.
+    ///
+    /// @param containers the number of containers that use the image
     public static ObjectNode toListEntry(NamedImage namedImage, long containers, Optional<NamedImage> parent) {
         StoredImage image = namedImage.image();
         ObjectNode node = JsonBodies.object();
@@ -118,7 +123,9 @@ public final class ImageJson {
         return image.labels().isEmpty() ? Codec.JSON.tree(Optional.empty()) : Codec.JSON.tree(image.labels());
     }
 
-    /// `GET /images/X/json`.
+    /// Returns the response body of `GET /images/X/json`.
+    ///
+    /// @param source the image's raw configuration document
     static ObjectNode toInspectJson(NamedImage namedImage, JsonNode source, Optional<NamedImage> parent) {
         StoredImage image = namedImage.image();
         ImageConfiguration configuration = image.configuration();
@@ -145,7 +152,7 @@ public final class ImageJson {
         return node;
     }
 
-    /// The image's own comment, or that of its last step.
+    /// Returns the comment in an image's configuration, or else the comment of the last history entry.
     private static String comment(JsonNode source) {
         JsonNode history = source.path("history");
         String comment = source.path("comment").asString("");
@@ -160,8 +167,8 @@ public final class ImageJson {
         }
     }
 
-    /// The image's defaults for containers, without empty fields and without what older builders stored about
-    /// their own containers.
+    /// Returns an image's `Config`: the defaults for containers. Omits empty fields, and the fields that older
+    /// builders stored about the build container.
     private static ObjectNode config(ImageConfiguration configuration, JsonNode source) {
         ObjectNode node = source instanceof ObjectNode object ? object.deepCopy() : JsonBodies.object();
         node.put("User", configuration.process().user());
@@ -186,9 +193,9 @@ public final class ImageJson {
                 || (value.isBoolean() && !value.asBoolean(false));
     }
 
-    /// `GET /images/X/history`, newest first.
+    /// Returns the response body of `GET /images/X/history`, newest step first.
     ///
-    /// @param lineage images after each step, newest first
+    /// @param lineage the image that resulted from each step, newest first
     static ArrayNode history(NamedImage namedImage, JsonNode source, List<Optional<NamedImage>> lineage) {
         StoredImage image = namedImage.image();
         List<JsonNode> steps =

@@ -6,16 +6,23 @@ import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Converts images to the format of older API versions.
+/// Converts the JSON of images to the format of older Engine API versions.
 ///
-/// Observed with Docker 28.5, in all of its API versions.
+/// The formats were observed with Docker 28.5, in all supported API versions.
 public final class LegacyImageJson {
+    /// The first minor API version that lists untagged images without `<none>` placeholders.
     private static final int WITHOUT_NONE = 43;
+    /// The first minor API version without `VirtualSize`.
     private static final int WITHOUT_VIRTUAL_SIZE = 44;
+    /// The first minor API version without `ContainerConfig`.
     private static final int WITHOUT_CONTAINER = 45;
+    /// The first minor API version that has `Descriptor`.
     private static final int WITH_DESCRIPTOR = 48;
+    /// The first minor API version whose image `Config` omits container fields such as `AttachStdin`.
     private static final int WITHOUT_STREAMS = 50;
+    /// The first minor API version that counts an image's containers in lists.
     private static final int WITH_USERS = 51;
+    /// The first minor API version that omits empty fields from an inspected image.
     private static final int WITHOUT_BLANKS = 52;
     private static final List<String> EMPTY_STRING_FIELDS = List.of("User", "WorkingDir");
     private static final List<String> NULL_BY_DEFAULT_FIELDS = List.of("Cmd", "Entrypoint", "Env", "Labels", "OnBuild", "Volumes");
@@ -23,7 +30,7 @@ public final class LegacyImageJson {
     private static final List<String> CONTAINER_BOOLEAN_FIELDS =
             List.of("AttachStderr", "AttachStdin", "AttachStdout", "OpenStdin", "StdinOnce", "Tty");
 
-    /// Fields of `Config` that apply to containers, not to images.
+    /// The fields of `Config` that apply to containers, but not to images.
     static final List<String> CONTAINER_ONLY_FIELDS = Stream.of(
                     CONTAINER_STRING_FIELDS,
                     CONTAINER_BOOLEAN_FIELDS,
@@ -33,7 +40,7 @@ public final class LegacyImageJson {
 
     private LegacyImageJson() {}
 
-    /// Converts an entry of `GET /images/json`.
+    /// Converts an entry of `GET /images/json` in place to the client's API version.
     public static void adaptListEntry(ObjectNode image, ApiVersion version) {
         addVirtualSize(image, version);
         if (!version.isAtLeast(WITH_USERS)) {
@@ -52,9 +59,10 @@ public final class LegacyImageJson {
         }
     }
 
-    /// Converts `GET /images/X/json`.
+    /// Converts the response of `GET /images/X/json` in place to the client's API version.
     ///
-    /// @param containerConfig what the image stores about the container that it was built in; may be missing
+    /// @param containerConfig the configuration of the container in which the image was built; may be a missing
+    ///     node
     static void adaptInspectResponse(ObjectNode image, JsonNode containerConfig, ApiVersion version) {
         addVirtualSize(image, version);
         if (!version.isAtLeast(WITH_DESCRIPTOR)) {
@@ -70,7 +78,7 @@ public final class LegacyImageJson {
             addEmptyFields(image.withObjectProperty("Config"), version);
         }
         if (!version.isAtLeast(WITHOUT_CONTAINER)) {
-            // docker-compose 1 reads the image's volumes from it.
+            // docker-compose 1 reads the image's volumes from `ContainerConfig`.
             ObjectNode container = image.putObject("ContainerConfig");
             addEmptyFields(container, version);
             if (containerConfig instanceof ObjectNode known) {

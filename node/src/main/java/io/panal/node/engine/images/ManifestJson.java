@@ -16,14 +16,16 @@ import java.util.List;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Images' manifests; clients since 29 read an image's size from them.
+/// Converts image manifests to the JSON of the Engine API. Docker clients since version 29 read an image's size
+/// from the manifests.
 ///
-/// Source of the names: Docker's Engine API 1.52, `OCIDescriptor` and `ImageManifestSummary`.
+/// The field names are from `OCIDescriptor` and `ImageManifestSummary` in Docker's Engine API 1.52.
 public record ManifestJson(LocalImages images) {
     private static final String REFERENCE_TYPE_ANNOTATION = "vnd.docker.reference.type";
     private static final String REFERENCE_DIGEST_ANNOTATION = "vnd.docker.reference.digest";
 
-    /// `Descriptor`: the document that the image's names refer to.
+    /// Returns an image's `Descriptor` field, which describes the index or manifest that the image's names refer
+    /// to.
     ObjectNode targetDescriptor(StoredImage image) throws IOException {
         return toJson(images.descriptor(image));
     }
@@ -51,7 +53,8 @@ public record ManifestJson(LocalImages images) {
         return platform.variant().isEmpty() ? node : node.put("variant", platform.variant());
     }
 
-    /// `ImageManifestDescriptor` of a container: the manifest of its image.
+    /// Returns a container's `ImageManifestDescriptor` field, which describes the manifest of the container's
+    /// image.
     public static ObjectNode descriptor(ImageStore store, StoredImage image) throws ContainersException {
         ImageManifest manifest = store.manifest(image);
         ObjectNode node = descriptorJson(manifest.mediaType(), manifest.digest(), manifest.sizeBytes());
@@ -59,9 +62,10 @@ public record ManifestJson(LocalImages images) {
         return node;
     }
 
-    /// `Manifests`: all manifests in the image's index, of which one is stored here, or its only manifest.
+    /// Returns an image's `Manifests` array: all manifests in the image's index, or the single manifest of an
+    /// image without an index. Only one manifest is stored on this host.
     ///
-    /// @param users containers that use the image
+    /// @param users the containers that use the image
     ArrayNode manifestSummaries(StoredImage image, List<Container> users) throws IOException {
         ArrayNode all = JsonBodies.object().putArray("Manifests");
         ImageManifest manifest = images.store().manifest(image);

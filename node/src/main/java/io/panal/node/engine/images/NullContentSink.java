@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// Stores no content; for questions to registries that download nothing.
+/// A content sink that holds nothing and rejects all writes, for registry lookups that download no image.
 final class NullContentSink implements ContentSink {
     @Override
     public boolean has(Digest digest) {

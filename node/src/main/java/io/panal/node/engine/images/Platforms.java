@@ -10,12 +10,15 @@ import io.panal.images.manifest.Platform;
 import io.panal.node.host.ImageNames;
 import java.util.Optional;
 
-/// `--platform`: the platform of an image, as `OS`, `ARCHITECTURE` or `OS/ARCHITECTURE[/VARIANT]`.
+/// Parses a request's `--platform`, written as `OS`, `ARCHITECTURE` or `OS/ARCHITECTURE[/VARIANT]`, and checks
+/// images against that platform.
 public final class Platforms {
     private Platforms() {}
 
-    /// @return empty if the client leaves the choice to this host
-    /// @throws HttpRefusal 400 with containerd's message, which dockerd passes on
+    /// Parses the `platform` query parameter; empty if the client leaves the choice to this host.
+    ///
+    /// @throws HttpRefusal with status 400 and containerd's message, which dockerd passes on, if the platform is
+    ///     invalid
     public static Optional<Platform> requestedPlatform(Call call) throws HttpRefusal {
         try {
             return BuildPlatform.parse(call.query().text("platform"));
@@ -29,7 +32,9 @@ public final class Platforms {
                 image.configuration().operatingSystem(), image.configuration().architecture(), "");
     }
 
-    /// @throws HttpRefusal 404, after which Docker's client pulls the image again
+    /// Verifies that an image matches the requested platform, if the request specifies a platform.
+    ///
+    /// @throws HttpRefusal with status 404, after which Docker's client pulls the image again
     public static void check(Call call, StoredImage image, String name) throws HttpRefusal {
         Optional<Platform> requested = requestedPlatform(call);
         if (requested.isPresent()) {
@@ -47,7 +52,8 @@ public final class Platforms {
         }
     }
 
-    /// The client's warning about an image that this host may not be able to run.
+    /// Returns Docker's warning that an image's platform differs from this host's; empty if the image can run
+    /// here, or if the client requested a platform.
     public static Optional<String> warning(Call call, StoredImage image) throws HttpRefusal {
         Platform actual = of(image);
         return requestedPlatform(call).isPresent()

@@ -21,25 +21,31 @@ import java.util.Optional;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// `/distribution` and `/auth`: requests that a registry answers.
+/// Handles `/distribution` and `/auth`, which query a registry on the client's behalf. Also parses image
+/// references and registry credentials.
 public final class RegistryCalls {
     private final Puller puller;
     private final RegistryClient registries;
     private final ServiceImages services;
 
+    /// Creates the handlers that query registries.
+    ///
+    /// @param services the fallback for images that exist only on this manager
     public RegistryCalls(RegistryClient registries, ServiceImages services) {
         this.services = services;
         this.registries = registries;
         this.puller = new Puller(registries, new NullContentSink());
     }
 
+    /// Registers the handlers of `GET /distribution/X/json` and `POST /auth`.
     public void routes(Router router) {
         router.on("GET", "/distribution/{name...}/json", this::inspectDistribution).on("POST", "/auth", this::login);
     }
 
-    /// The image that a name means in its registry, or else on this manager.
+    /// Resolves an image name to a digest and platforms in the registry, or else in this manager's image store.
     ///
-    /// @throws HttpRefusal if neither has it
+    /// @param registryAuth the value of the `X-Registry-Auth` header; empty for anonymous access
+    /// @throws HttpRefusal if neither has the image
     public Puller.Resolved resolve(Reference name, String registryAuth) throws IOException {
         try {
             return puller.resolve(
@@ -49,7 +55,7 @@ public final class RegistryCalls {
         }
     }
 
-    /// Whether a registry answers for an image.
+    /// Returns whether the registry resolves an image name with a task's credentials; false after any I/O failure.
     public boolean isInRegistry(Reference name, TaskImage image) {
         try {
             Puller.Resolved _ = puller.resolve(
@@ -99,7 +105,9 @@ public final class RegistryCalls {
         JsonBodies.respondJson(call, 200, node);
     }
 
-    /// @throws HttpRefusal if the text is no reference
+    /// Parses an image reference from a request.
+    ///
+    /// @throws HttpRefusal with status 400 if the reference is invalid
     public static Reference parseReference(String text) throws HttpRefusal {
         try {
             return Reference.parse(text);
@@ -108,10 +116,9 @@ public final class RegistryCalls {
         }
     }
 
-    /// Reads the two parameters that name an image. The tag, or a digest in its place, replaces the one in the
-    /// name.
+    /// Parses an image reference from separate name and tag parameters.
     ///
-    /// @param tag empty to leave the name as it is
+    /// @param tag a tag or digest that replaces the tag in the name; empty to leave the name unchanged
     static Reference parseReference(String name, String tag) throws HttpRefusal {
         Reference parsed = parseReference(name.endsWith(":") ? name.substring(0, name.length() - 1) : name);
         if (tag.isEmpty()) {
@@ -126,10 +133,11 @@ public final class RegistryCalls {
         return new Reference(parsed.domain(), parsed.path(), Optional.of(tag), parsed.digest());
     }
 
-    /// Reads a name that an image is to get.
+    /// Parses the name to assign to an image, with `latest` as the default tag.
     ///
     /// @param tag the tag, as in [#parseReference(String, String)]
-    /// @throws HttpRefusal if the name has a digest, which only the content can give, or could be taken for an id
+    /// @throws HttpRefusal if the name has a digest, which only the content can determine, or could be mistaken
+    ///     for an image ID
     public static Reference parseNewName(String name, String tag) throws HttpRefusal {
         Reference requested = parseReference(name, tag);
         if (requested.digest().isPresent()) {
@@ -141,12 +149,13 @@ public final class RegistryCalls {
         return requested.withDefaultTag();
     }
 
-    /// Reads the header `X-Registry-Auth`: base 64 of JSON. An unreadable one counts as none, as in dockerd.
+    /// Parses a request's `X-Registry-Auth` header, which is Base64-encoded JSON. An invalid header means
+    /// anonymous access, as in dockerd.
     static RegistryCredentials credentials(Call call) {
         return credentials(call.exchange().header("X-Registry-Auth").orElse(""));
     }
 
-    /// Reads the text of `X-Registry-Auth`.
+    /// Parses the value of an `X-Registry-Auth` header. Returns anonymous credentials if the value is invalid.
     public static RegistryCredentials credentials(String header) {
         try {
             return RegistryAuth.read(header.strip());

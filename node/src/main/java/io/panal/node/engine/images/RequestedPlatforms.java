@@ -6,12 +6,14 @@ import io.panal.http.HttpRefusal;
 import io.panal.images.manifest.Platform;
 import java.util.List;
 
-/// Checks the platforms that a client asks for against a stored image, which has a single platform.
+/// Validates the platforms that a client requests against a stored image, which has a single platform.
 final class RequestedPlatforms {
     private RequestedPlatforms() {}
 
-    /// @param name the image's name for messages
-    /// @throws HttpRefusal 404 with dockerd's message if the image has another platform
+    /// Verifies that an image provides every requested platform.
+    ///
+    /// @param name the image's name, for the error message
+    /// @throws HttpRefusal with status 404 and dockerd's message if the image has another platform
     static void require(StoredImage image, String name, Iterable<PlatformSpec> requested) throws HttpRefusal {
         for (PlatformSpec spec : requested) {
             if (!toPlatform(spec).canRun(platformOf(image))) {
@@ -23,7 +25,9 @@ final class RequestedPlatforms {
         }
     }
 
-    /// @throws HttpRefusal 400 if the platform is incomplete
+    /// Converts a platform from a request to a [Platform].
+    ///
+    /// @throws HttpRefusal with status 400 if the OS or the architecture is missing
     static Platform toPlatform(PlatformSpec requested) throws HttpRefusal {
         if (requested.os().isEmpty() || requested.architecture().isEmpty()) {
             throw new HttpRefusal(400, "both OS and Architecture must be provided");
@@ -36,8 +40,10 @@ final class RequestedPlatforms {
                 image.configuration().operatingSystem(), image.configuration().architecture(), "");
     }
 
-    /// @throws HttpRefusal 400 for more than one platform: API versions before 1.52 do not have that, and this host
-    ///   stores only one
+    /// Rejects a request for several platforms, with status 400. API versions before 1.52 lack that feature, and
+    /// this host stores a single platform of each image.
+    ///
+    /// @param apiSupportsMultiple whether the client's API version has the feature, which selects the message
     static void rejectMultiple(List<PlatformSpec> requested, boolean apiSupportsMultiple) throws HttpRefusal {
         if (requested.size() > 1) {
             throw new HttpRefusal(

@@ -31,8 +31,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// `docker save` and `docker load`.
+/// Handles `docker save` and `docker load`, which export and import images as tar archives.
 public final class SaveCalls {
+    /// The first minor API version that accepts several `platform` parameters.
     private static final int WITH_MULTIPLE_PLATFORMS = 52;
 
     private final ImageStore store;
@@ -40,6 +41,9 @@ public final class SaveCalls {
     private final UploadedArchives uploads;
     private final EventFeed events;
 
+    /// Creates the save and load handlers for an image store.
+    ///
+    /// @param uploads the temporary storage for archives that are being loaded
     public SaveCalls(ImageStore store, UploadedArchives uploads, EventFeed events) {
         this.uploads = uploads;
         this.store = store;
@@ -47,6 +51,7 @@ public final class SaveCalls {
         this.events = events;
     }
 
+    /// Registers the handlers of `GET /images/get`, `GET /images/X/get` and `POST /images/load`.
     public void routes(Router router) {
         router.on(
                         "GET",
@@ -57,7 +62,7 @@ public final class SaveCalls {
                 .on("POST", "/images/load", this::load);
     }
 
-    /// Images for one archive, with the tags to store.
+    /// Collects the images to save in one archive, with the tags to record for each image.
     private static final class ImageSelection {
         private final Map<String, StoredImage> images = new LinkedHashMap<>();
         private final Map<String, Set<Reference>> tags = new LinkedHashMap<>();
@@ -105,7 +110,8 @@ public final class SaveCalls {
         return platforms;
     }
 
-    /// A name without a tag means all tags of its repository; an id or digest means the image without tags.
+    /// Adds the images that a `docker save` argument names. A name without a tag selects all tags of the
+    /// repository; an ID or digest selects the image without tags.
     private void select(ImageSelection selection, String nameOrId) throws IOException {
         Optional<Reference> reference = tryParseReference(nameOrId);
         boolean isWholeRepository = reference.isPresent()
@@ -160,7 +166,8 @@ public final class SaveCalls {
         }
     }
 
-    /// A client that still sends would report a broken pipe in place of the reason.
+    /// Discards the rest of the upload, then sends an error. A client that is still sending would otherwise report
+    /// a broken pipe instead of the error.
     private static void drainAndFail(Call call, ProgressLines lines, HttpRefusal reason) throws IOException {
         call.exchange().body().transferTo(OutputStream.nullOutputStream());
         lines.failInStream(reason);

@@ -13,18 +13,21 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// This node's images as used by the swarm's services; only managers know the services.
+/// Resolves this node's local images for the swarm's services, and lists the images that services need. Only
+/// managers have the services' specs.
 public final class ServiceImages {
     private final Swarm swarm;
     private final LocalImages images;
 
+    /// Creates a lookup over this node's image store and copy of the cluster state.
     public ServiceImages(Swarm swarm, LocalImages images) {
         this.swarm = swarm;
         this.images = images;
     }
 
-    /// Resolves a name to a digest on this manager. Clients ask for the digest to store in a service; for an image
-    /// that was built or loaded here, no registry knows it.
+    /// Resolves an image name to a digest in this manager's store; empty on a worker, or if the image is missing.
+    ///
+    /// Clients request the digest to pin in a service, and no registry has an image that was built or loaded here.
     Optional<Puller.Resolved> resolve(Reference name) throws IOException {
         Optional<StoredImage> here =
                 swarm.localView().isEmpty() ? Optional.empty() : images.store().find(name.storeName());
@@ -39,11 +42,13 @@ public final class ServiceImages {
         return Optional.of(new Puller.Resolved(images.descriptor(here.get()), platforms));
     }
 
+    /// Returns the digest of the local image with this tag; empty if this node has no complete image with the tag.
     public Optional<String> digestOf(Reference tag) throws IOException {
         return images.store().findIntact(tag.storeName()).map(StoredImage::digest);
     }
 
-    /// The keys of the images that services and their rollbacks need: this may be the only node that has them.
+    /// Returns the keys of the images that services and rollbacks need. A prune keeps these images, because no
+    /// other node may have a copy.
     Set<String> neededImageKeys() {
         return swarm.localView().<Set<String>>map(NeededImages::of).orElse(Set.of());
     }

@@ -1,6 +1,7 @@
-/// Routes for images and registries.
+/// Serves the Engine API's routes for images and registries.
 ///
-/// **Invariant:** shows one image for each configuration, whatever names and manifests refer to it.
+/// **Invariant:** the API shows one image for each image configuration, however many names and manifests refer to
+/// that configuration.
 @NullMarked
 package io.panal.node.engine.images;
 

@@ -30,23 +30,27 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
-/// The networks of a container, as `docker inspect` shows them.
+/// Looks up the networks that a container is attached to, and builds the network settings for `docker inspect`.
 public final class AttachedNetworks {
     private static final Logger LOG = System.getLogger(AttachedNetworks.class.getName());
     private static final String GATEWAY_NETWORK = "docker_gwbridge";
 
     private final ContainerNetworks networks;
     private final Swarm swarm;
-    /// Names by id, cached: a network keeps its name, and reading the state costs a round trip between managers.
+    /// Caches the names of swarm networks. A network's name never changes, and reading the cluster state costs a
+    /// round trip between managers.
     private final Map<String, String> namesById = new ConcurrentHashMap<>();
 
+    /// Creates a lookup over this host's networks and the swarm's networks.
     public AttachedNetworks(ContainerNetworks networks, Swarm swarm) {
         this.networks = networks;
         this.swarm = swarm;
     }
 
-    /// Returns endpoints by network name. Leaves out the bridge that only leads outside if there are other
-    /// networks, as dockerd does; alone it counts as `bridge`.
+    /// Returns a running container's endpoints by network name.
+    ///
+    /// Like dockerd, omits the outbound bridge `docker_gwbridge` if there are other networks. As the only network,
+    /// that bridge appears as `bridge`.
     Map<String, Sandbox.Endpoint> endpointsOf(Container container) {
         Map<String, String> names = ContainerDetails.of(container).taskNetworks().stream()
                 .collect(Collectors.toMap(Owner.OfTask.Network::id, Owner.OfTask.Network::name));
@@ -63,7 +67,8 @@ public final class AttachedNetworks {
         return named;
     }
 
-    /// A worker knows the names of the networks that it is part of.
+    /// Resolves a network ID to a name, or returns the ID if the name is unknown. A worker has only the names of
+    /// the networks that the worker is part of.
     private String networkName(String id) {
         Optional<LocalNetwork> local = networks.local().find(id);
         if (local.isPresent()) {
@@ -83,22 +88,25 @@ public final class AttachedNetworks {
         return name.orElse(id);
     }
 
-    /// Like [ContainerNetworks#isRouted], for the family of an address of the host.
+    /// Returns whether the container's network is routed, without host ports, for the IP family of a host address.
+    /// See [ContainerNetworks#isRouted].
     public boolean isRouted(ContainerDetails details, String address) {
         return networks.isRouted(details, address.contains(":"));
     }
 
-    /// Like [ContainerNetworks#publishedOn]. A task's ports are published on all addresses, because its networks
-    /// do not belong to this host alone.
+    /// Returns the default host address of a container's published ports, as [ContainerNetworks#publishedOn] does.
+    ///
+    /// For a task the result is the empty string, which means all addresses, because a task's networks do not
+    /// belong to this host alone.
     public Optional<String> publishedOn(ContainerDetails details) {
         return details.endpoints().isEmpty() ? Optional.of("") : networks.publishedOn(details);
     }
 
-    /// Returns the name of a network that containers can join, of this host or of the swarm.
+    /// Resolves a name or ID to the name of a local or swarm network that containers can join.
     ///
-    /// A worker cannot check names of the swarm's networks; it accepts them until a manager answers.
+    /// A worker cannot validate the names of swarm networks, and accepts any name until a manager responds.
     ///
-    /// @throws HttpRefusal if there is none
+    /// @throws HttpRefusal with status 404 if there is no such network
     String requireNetworkName(String nameOrId) throws IOException {
         Optional<String> here = networks.findLocal(nameOrId).map(LocalNetwork::name);
         Optional<String> known = here.or(() -> networks.attachments()
@@ -111,7 +119,7 @@ public final class AttachedNetworks {
         return known.orElse(nameOrId);
     }
 
-    /// Finds a network of this host or of the swarm by its name; empty unless compose has created it.
+    /// Finds a local or swarm network by name. Returns empty unless Docker Compose created the network.
     Optional<ComposeEndpoints.Network> findComposeNetwork(String name) throws IOException {
         Optional<LocalNetwork> local = networks.findLocal(name);
         if (local.isPresent()) {
@@ -128,6 +136,7 @@ public final class AttachedNetworks {
                 .map(network -> network.spec().name());
     }
 
+    /// Returns the cluster state; empty if this node is not a manager, or if there is no leader.
     private Optional<View> view() {
         try {
             return swarm.standing() instanceof SwarmStanding.Manager ? Optional.of(swarm.view()) : Optional.empty();
@@ -137,8 +146,8 @@ public final class AttachedNetworks {
         }
     }
 
-    /// Returns `NetworkSettings.Networks`; for a container without addresses, the settings that its user asked
-    /// for.
+    /// Returns a container's `NetworkSettings.Networks`. A container without addresses shows the settings that the
+    /// user requested.
     public ObjectNode toJson(Container container, ContainerDetails details) {
         ObjectNode json = JsonBodies.object();
         Map<String, Sandbox.Endpoint> attached = endpointsOf(container);
@@ -190,7 +199,8 @@ public final class AttachedNetworks {
         }
     }
 
-    /// A task's default route does not lead through these networks, whatever gateway they have.
+    /// Writes the fields of a task's endpoint on a service network. `Gateway` is always empty, because a task's
+    /// default route does not use these networks.
     private static void putTaskEndpoint(
             ObjectNode node, Container container, Owner.OfTask.Network network, Sandbox.@Nullable Endpoint endpoint) {
         putEndpointFields(node, container, Optional.ofNullable(endpoint), network.name());
@@ -238,14 +248,16 @@ public final class AttachedNetworks {
         node.put("GlobalIPv6PrefixLen", ipv6.length == 2 ? Integer.parseInt(ipv6[1]) : 0);
     }
 
-    /// The path of the container's network namespace; empty if it has stopped or has no namespace of its own.
+    /// Returns the path of the container's network namespace; empty if the container has stopped or has no
+    /// separate namespace.
     public String namespace(Container container) {
         return container.state().isRunning() && container.plan().host().network() instanceof NetworkPlan.Joined joined
                 ? joined.path()
                 : "";
     }
 
-    /// 64 digits if there is a namespace, otherwise empty.
+    /// Returns the container's `SandboxID`, 64 hex digits derived from the container ID; empty without a network
+    /// namespace.
     public String sandboxId(Container container) {
         return namespace(container).isEmpty() ? "" : NetworkIds.fromName("sandbox " + container.id());
     }

@@ -6,22 +6,23 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 
-/// Keeps a container's aliases and addresses while compose replaces one of its networks.
+/// Preserves a container's aliases and addresses while Docker Compose replaces a network of the container.
 ///
-/// Compose 5.5 disconnects the container and connects it to the new network without any settings
-/// (`findings/docker-compose-drops-aliases-with-a-network.sh`). Memory is enough, because one run of compose takes
-/// both steps: a later run does not connect the container.
+/// Compose 5.5 disconnects the container, then connects the container to the new network without any settings
+/// (`findings/docker-compose-drops-aliases-with-a-network.sh`). Nothing is persisted, because a single run of
+/// Compose takes both steps: a later run does not connect the container.
 final class ComposeEndpoints {
-    /// Limits the remembered endpoints, because most disconnected containers never return.
+    /// Limits the cached endpoint settings, because most disconnected containers never reconnect.
     private static final int ENDPOINTS_MAX = 1024;
 
     private final SequencedMap<Key, Endpoint> disconnected = new LinkedHashMap<>();
 
-    /// A network that compose has created.
+    /// A network that Docker Compose has created.
     ///
-    /// @param key the network's key in the compose file, which its replacement has too
+    /// @param key the network's key in the compose file, which stays the same when the network is replaced
     record Network(String id, String project, String key) {
-        /// Reads compose's labels; empty for a network that lacks them.
+        /// Reads the project and the network key from a network's Docker Compose labels. Returns empty if
+        /// either label is missing.
         static Optional<Network> of(String id, Map<String, String> labels) {
             String project = labels.get("com.docker.compose.project");
             String key = labels.get("com.docker.compose.network");
@@ -35,7 +36,8 @@ final class ComposeEndpoints {
     /// The settings that a container had on a network.
     private record Endpoint(String networkId, EndpointConfig settings) {}
 
-    /// Remembers the settings with which a container leaves a network.
+    /// Caches a container's endpoint settings on disconnection from a network, and evicts the oldest entry if the
+    /// cache is full.
     synchronized void remember(String containerId, Network network, EndpointConfig settings) {
         disconnected.putLast(
                 new Key(containerId, network.project(), network.key()), new Endpoint(network.id(), settings));
@@ -44,7 +46,8 @@ final class ComposeEndpoints {
         }
     }
 
-    /// Returns the container's settings on the network that this one replaces; empty if it replaces none.
+    /// Returns the container's cached endpoint settings from the network that `network` replaces, or empty if
+    /// there is no such predecessor.
     synchronized Optional<EndpointConfig> findPrevious(String containerId, Network network) {
         return Optional.ofNullable(disconnected.get(new Key(containerId, network.project(), network.key())))
                 .filter(endpoint -> !endpoint.networkId().equals(network.id()))

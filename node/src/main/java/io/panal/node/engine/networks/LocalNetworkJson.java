@@ -16,7 +16,7 @@ import java.util.Optional;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// This host's networks as the API shows them (Docker 20.10).
+/// Converts this host's local networks to the JSON of the Engine API, in the format of Docker 20.10.
 final class LocalNetworkJson {
     private LocalNetworkJson() {}
 
@@ -42,7 +42,8 @@ final class LocalNetworkJson {
         return node;
     }
 
-    /// `Status` since API 1.52: how many addresses of each subnet are in use.
+    /// Returns a network's `Status` field (since API 1.52), with the numbers of used and free addresses in each
+    /// subnet.
     static ObjectNode status(List<SubnetUsage> usages) {
         ObjectNode status = JsonBodies.object();
         ObjectNode addresses = status.putObject("IPAM");
@@ -72,7 +73,8 @@ final class LocalNetworkJson {
         }
     }
 
-    /// The fields of every local network, in dockerd's order.
+    /// Returns a JSON object with the fields that every local network has, at default values and in dockerd's
+    /// order.
     static ObjectNode commonFields(String name, String id, String driver) {
         ObjectNode node = JsonBodies.object();
         node.put("Name", name);

@@ -5,14 +5,14 @@ import io.panal.core.model.OptionKeys;
 import io.panal.http.HttpRefusal;
 import java.util.List;
 
-/// Checks the body of `POST /networks/create`.
+/// Validates the request body of `POST /networks/create`.
 final class NetworkBodies {
     private static final List<String> SINGLE_INSTANCE_DRIVERS = List.of("host", "null");
     private static final List<String> HOST_INTERFACE_DRIVERS = List.of("macvlan", "ipvlan");
 
     private NetworkBodies() {}
 
-    /// Checks what a network of this host cannot have.
+    /// Rejects the options that a local network cannot have: ingress, and unsupported network or IPAM drivers.
     ///
     /// @throws HttpRefusal with dockerd's message
     static void validateLocal(CreateNetwork body) throws HttpRefusal {
@@ -26,7 +26,7 @@ final class NetworkBodies {
         }
     }
 
-    /// Checks the options that networks of this host and of the swarm have in common.
+    /// Validates the options that local and swarm networks have in common: the IP families and `--config-only`.
     static void validateCommon(CreateNetwork body) throws HttpRefusal {
         boolean hasIpv4 = body.kind().enableIpv4().orElse(true);
         if (!hasIpv4 && !body.kind().enableIpv6().orElse(body.options().containsKey(OptionKeys.ENABLE_IPV6))) {

@@ -41,8 +41,9 @@ import java.util.function.Predicate;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// `/networks`: networks of the swarm and of this host.
+/// Handles the `/networks` routes, for both swarm networks and this host's local networks.
 public final class NetworkCalls {
+    /// The first minor API version in which an inspected network has a `Status`.
     private static final int WITH_STATUS = 52;
     private static final List<String> SCOPES = List.of("", "local", "swarm", "global");
 
@@ -55,6 +56,9 @@ public final class NetworkCalls {
     private final SwarmAttachments attachments;
     private final EventFeed events;
 
+    /// Creates the network handlers.
+    ///
+    /// @param cluster the handler to which changes of swarm networks are delegated
     public NetworkCalls(ContainerServices host, Swarm swarm, ClusterCalls cluster, AttachedNetworks attached) {
         this.attached = attached;
         this.swarm = swarm;
@@ -66,6 +70,7 @@ public final class NetworkCalls {
         this.attachments = host.networks().attachments();
     }
 
+    /// Registers the handlers that list, create, prune, inspect and remove networks.
     public void routes(Router router) {
         router.on("GET", "/networks", this::list)
                 .on("GET", "/networks/", this::list)
@@ -83,7 +88,7 @@ public final class NetworkCalls {
         return node;
     }
 
-    /// Finds a network of this host, including the default one, but none of the swarm.
+    /// Finds a local network by name or ID, including the default network. Swarm networks are not searched.
     private Optional<LocalNetwork> findLocal(String nameOrId) throws IOException {
         if (nameOrId.equals(LocalNetwork.DEFAULT)) {
             return Optional.of(local.defaultNetwork());
@@ -95,8 +100,10 @@ public final class NetworkCalls {
         return attachedContainers(_ -> true, network);
     }
 
-    /// The containers of this host on a network, with their addresses. The endpoint's own network id decides,
-    /// because a removed network with the same name may still have tasks that are ending.
+    /// Returns a network's `Containers` object: this host's containers on the network, with addresses.
+    ///
+    /// @param filter a filter on the endpoint's network ID, because a removed network with the same name may still
+    ///     have tasks that are stopping
     private ObjectNode attachedContainers(Predicate<Sandbox.Endpoint> filter, String network) {
         ObjectNode users = JsonBodies.object();
         for (Container container : containers.list()) {
@@ -115,8 +122,9 @@ public final class NetworkCalls {
         return users;
     }
 
-    /// Without a leader, returns the last known state, so that the host's own networks can still be shown, as in
-    /// Docker.
+    /// Returns the cluster state; empty if this node is not a manager.
+    ///
+    /// Without a leader, returns the last known state, so that local networks can still be shown, as in Docker.
     private Optional<View> view() throws IOException {
         try {
             return swarm.standing() instanceof SwarmStanding.Manager ? Optional.of(swarm.view()) : Optional.empty();
@@ -208,7 +216,8 @@ public final class NetworkCalls {
         }
     }
 
-    /// A worker shows the swarm's networks that it is part of.
+    /// Finds, by name or ID prefix, a swarm network that this node is part of. A worker can show only such swarm
+    /// networks.
     private Optional<Network> findJoinedNetwork(String text) {
         return attachments.swarmNetworks().stream()
                 .filter(network -> network.spec().name().equals(text)
@@ -285,7 +294,7 @@ public final class NetworkCalls {
         events.publishLocal("network", action, id, Map.of("name", name, "type", driver), Instant.now());
     }
 
-    /// Removes a network and publishes the event.
+    /// Removes a local network and publishes the `destroy` event.
     private void removeLocal(LocalNetwork network) throws IOException {
         local.remove(network);
         publishEvent(network, "destroy");
@@ -320,7 +329,8 @@ public final class NetworkCalls {
         }
     }
 
-    /// Removes the host's networks without containers, and the swarm's networks without services.
+    /// Removes the local networks without containers and the swarm networks without services, if the prune filters
+    /// match.
     private void prune(Call call) throws IOException {
         PruneFilters filters = PruneFilters.of(call.query(), Instant.now());
         ObjectNode node = JsonBodies.object();

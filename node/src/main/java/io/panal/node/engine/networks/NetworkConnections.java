@@ -24,7 +24,7 @@ import io.panal.node.host.UnsupportedCombinations;
 import java.io.IOException;
 import java.util.Optional;
 
-/// `POST /networks/X/connect` and `disconnect`, for containers that run and those that do not.
+/// Handles `docker network connect` and `disconnect`, for both running and stopped containers.
 public final class NetworkConnections {
     private final Containers containers;
     private final ContainerLookup lookup;
@@ -34,6 +34,7 @@ public final class NetworkConnections {
     private final AttachedNetworks attached;
     private final ComposeEndpoints composeEndpoints = new ComposeEndpoints();
 
+    /// Creates the connect and disconnect handlers for this host's containers.
     public NetworkConnections(ContainerServices host, ContainerStarts starts, AttachedNetworks attached) {
         this.attached = attached;
         this.containers = host.containers();
@@ -43,13 +44,18 @@ public final class NetworkConnections {
         this.starts = starts;
     }
 
+    /// Registers the handlers of `POST /networks/X/connect` and `POST /networks/X/disconnect`.
     public void routes(Router router) {
         router.on("POST", "/networks/{name...}/connect", this::connect)
                 .on("POST", "/networks/{name...}/disconnect", this::disconnect);
     }
 
+    /// Adds a network to a container's stored settings, or removes a network.
     @FunctionalInterface
     private interface NetworkChange {
+        /// Returns the container's details with the change applied.
+        ///
+        /// @throws IOException if the change is not allowed for this container
         ContainerDetails apply(Container container, ContainerDetails details) throws IOException;
     }
 
@@ -86,7 +92,8 @@ public final class NetworkConnections {
         JsonBodies.respondEmpty(call, 200);
     }
 
-    /// Returns the container's settings on the network that compose has replaced by this one.
+    /// Returns a container's endpoint settings from the network that Docker Compose has replaced with `network`,
+    /// if any. Drops the static addresses if the new local network rejects an address.
     private Optional<EndpointConfig> findInheritedSettings(String containerId, String network) throws IOException {
         Optional<EndpointConfig> previous = attached.findComposeNetwork(network)
                 .flatMap(replacement -> composeEndpoints.findPrevious(containerId, replacement));
@@ -110,7 +117,8 @@ public final class NetworkConnections {
         }
     }
 
-    /// A task's networks belong to its service: the agent would undo a change within seconds.
+    /// Rejects a network change for a task's container. The service defines a task's networks, so the agent would
+    /// undo the change within seconds.
     private static void rejectTaskContainer(Container container, ContainerDetails details) throws HttpRefusal {
         if (details.isOfTask()) {
             throw new HttpRefusal(
@@ -121,6 +129,7 @@ public final class NetworkConnections {
         }
     }
 
+    /// Rejects a connect for a container in the network mode `host`, `none` or `container:`.
     private static void requireConnectableMode(ContainerDetails details) throws HttpRefusal {
         if (details.canJoinNetworks()) {
             return;
@@ -167,7 +176,8 @@ public final class NetworkConnections {
         JsonBodies.respondEmpty(call, 200);
     }
 
-    /// Stores the change with the container, then applies it if the container runs; undoes it if that fails.
+    /// Stores a network change in the container's details, and applies the change at once to a running container.
+    /// Restores the previous details if that fails.
     private void changeNetworks(String id, NetworkChange change) throws IOException {
         boolean _ = containers.runLocked(id, () -> {
             Container container = lookup.require(id);

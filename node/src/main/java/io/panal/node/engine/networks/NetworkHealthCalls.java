@@ -29,30 +29,36 @@ import java.util.concurrent.Future;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// `/panal/network`: checks and repairs the kernels' network state. Docker has no such request.
+/// Handles `/panal/network`, which checks and repairs the network state in the nodes' kernels. Docker has no such
+/// request.
 ///
-/// A manager asks all nodes at the same time; any other node reports only about itself. With
-/// `compare=false` the answer has no nodes.
+/// A manager queries all nodes in parallel; any other node checks only the local host. With `compare=false`, the
+/// response lists no nodes.
 public final class NetworkHealthCalls {
-    /// For all nodes together; nodes that have not answered by then are reported as unreachable.
+    /// The timeout for querying all nodes together. A node that has not responded by then is reported as
+    /// unreachable.
     private static final Duration TIMEOUT = Duration.ofSeconds(25);
 
     private final ContainerNetworks local;
     private final Swarm swarm;
     private final NodeNetworks others;
 
+    /// Creates the handlers of the network check.
+    ///
+    /// @param others the client that runs the check on other nodes
     public NetworkHealthCalls(ContainerNetworks local, Swarm swarm, NodeNetworks others) {
         this.local = local;
         this.swarm = swarm;
         this.others = others;
     }
 
+    /// Registers the handlers of `GET /panal/network` and `POST /panal/network/repair`.
     public void routes(Router router) {
         router.on("GET", "/panal/network", call -> checkNodes(call, false))
                 .on("POST", "/panal/network/repair", call -> checkNodes(call, true));
     }
 
-    /// A node, and the question to it.
+    /// A node to examine, with the call that checks the node's network state.
     private record NodeCheck(String id, String hostname, Callable<NetworkHealth> check) {}
 
     private void checkNodes(Call call, boolean repair) throws IOException, InterruptedException {
@@ -78,6 +84,7 @@ public final class NetworkHealthCalls {
         JsonBodies.respondJson(call, 200, response);
     }
 
+    /// Returns a check for each requested node, or for all nodes if the list is empty.
     private List<NodeCheck> swarmChecks(View state, List<String> requested, boolean repair) {
         List<Node> nodes = new ArrayList<>();
         for (String name : requested) {
@@ -95,6 +102,7 @@ public final class NetworkHealthCalls {
                         .toList();
     }
 
+    /// Returns the check of this node, and rejects a request for any other node.
     private NodeCheck localCheck(List<String> requested, boolean repair) throws IOException {
         String id = swarm.membership().nodeId();
         String hostname = HostFacts.read().hostname();

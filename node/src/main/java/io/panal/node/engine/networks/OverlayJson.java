@@ -21,12 +21,14 @@ import java.util.TreeSet;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// A network of the swarm as `docker network inspect` shows it.
+/// Converts a swarm network to the JSON that `docker network inspect` shows.
 final class OverlayJson {
     private OverlayJson() {}
 
-    /// @param containers this host's containers on it
-    /// @param verbose whether to add its services and their tasks on all nodes
+    /// Returns the inspect response for a swarm network, including the peer nodes.
+    ///
+    /// @param containers this host's containers on the network
+    /// @param verbose whether to add the network's services, with the tasks on all nodes
     static ObjectNode toJson(View view, Network network, ObjectNode containers, boolean verbose) {
         ObjectNode node = ApiJson.network(network);
         if (network.isPredefined()) {
@@ -50,7 +52,7 @@ final class OverlayJson {
         return node;
     }
 
-    /// How many addresses of its IPv4 subnets are in use on all nodes.
+    /// Returns, for each IPv4 subnet of a network, how many addresses are in use across all nodes.
     static List<SubnetUsage> subnetUsage(View view, Network network) {
         return network.allocation().map(Network.Allocation::subnets).orElse(List.of()).stream()
                 .flatMap(subnet -> Subnet.parse(subnet.subnet()).map(whole -> usage(view, network, subnet, whole)).stream())
@@ -73,7 +75,7 @@ final class OverlayJson {
         return view.leases().count(network.id(), subnet.base(), subnet.base() + subnet.size() - 1);
     }
 
-    /// The nodes with an endpoint in the network.
+    /// Returns the nodes that have an endpoint in the network.
     private static NavigableSet<Id<Node>> peerNodes(View view, Network network) {
         NavigableSet<Id<Node>> members = new TreeSet<>();
         for (Node node : view.nodes().all()) {

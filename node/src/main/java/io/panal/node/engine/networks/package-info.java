@@ -1,6 +1,6 @@
-/// Routes for networks, of this host and of the swarm.
+/// Serves the Engine API's routes for local networks and for swarm networks.
 ///
-/// **Invariant:** shows both kinds in one format; the leader changes those of the swarm.
+/// **Invariant:** both kinds appear in one format; only the leader changes swarm networks.
 @NullMarked
 package io.panal.node.engine.networks;
 

@@ -8,18 +8,18 @@ import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// When and from which commit this program was built, as recorded beside its jars.
+/// The commit and the time from which this program was built, as recorded beside the program's jars.
 ///
-/// @param commit shortened id; empty if it was not built in a repository
-/// @param time RFC 3339; empty if the program runs from class files
+/// @param commit the abbreviated commit ID; empty if the program was not built in a repository
+/// @param time the build time in RFC 3339; empty if the program runs from class files
 public record BuildFacts(String commit, String time) {
     private static final BuildFacts UNKNOWN = new BuildFacts("", "");
 
-    /// Reads the facts about the installed program that this process runs.
+    /// Reads the commit and build time of the installed program that this process runs.
     ///
-    /// The class path says where it is. A class's own code source does not: for a class from the class cache it is
-    /// the place where the cache was made, or none if that is gone
-    /// (`findings/java-class-caches-remember-where-jars-were.sh`).
+    /// The installation is located through the class path. A class's code source is unreliable: for a class from
+    /// the class cache, the code source is the place where the cache was made, or is missing if that place no
+    /// longer exists (`findings/java-class-caches-remember-where-jars-were.sh`).
     public static BuildFacts read() throws IOException {
         Optional<Path> jar = Stream.of(System.getProperty("java.class.path").split(":"))
                 .map(Path::of)

@@ -28,8 +28,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// `/system/df`: disk usage.
+/// Handles `GET /system/df`, which reports the disk usage of images, containers, volumes and build caches.
 public final class DiskUsageCalls {
+    /// The first minor API version that reports totals, such as `ImageUsage`.
     private static final int WITH_TOTALS = 52;
     private static final List<String> TYPES = List.of("container", "image", "volume", "build-cache");
     private static final List<String> INACTIVE_STATES = List.of("created", "exited", "dead");
@@ -39,9 +40,11 @@ public final class DiskUsageCalls {
             new BuildCacheDirectory("build-contexts", "source.local", true),
             new BuildCacheDirectory("made-images", "regular", false));
 
-    /// @param directory the directory in the data root
+    /// A directory that is reported as one build cache record.
+    ///
+    /// @param directory the directory's name in the data root
     /// @param type BuildKit's name for such a record
-    /// @param isPruned whether `docker builder prune` empties it
+    /// @param isPruned whether `docker builder prune` empties the directory
     private record BuildCacheDirectory(String directory, String type, boolean isPruned) {}
 
     private final Containers containers;
@@ -49,6 +52,9 @@ public final class DiskUsageCalls {
     private final ContainerJson containerJson;
     private final Path dataRoot;
 
+    /// Creates the disk usage handler.
+    ///
+    /// @param dataRoot the daemon's data root, which contains the build caches
     public DiskUsageCalls(ContainerServices host, ContainerJson containerJson, Volumes volumes, Path dataRoot) {
         this.containers = host.containers();
         this.containerJson = containerJson;
@@ -56,23 +62,24 @@ public final class DiskUsageCalls {
         this.dataRoot = dataRoot;
     }
 
+    /// Registers the handler of `GET /system/df`.
     public void routes(Router router) {
         router.on("GET", "/system/df", this::usage);
     }
 
-    /// How to show a kind of objects.
+    /// Selects the fields of a disk usage response.
     ///
-    /// @param hasTotals     whether to add sums, for API 1.52 and later
-    /// @param isListed whether to list each object
-    /// @param isOlder  whether to use the older fields
+    /// @param hasTotals whether to add totals, for API 1.52 and later
+    /// @param isListed whether the totals also list each object
+    /// @param isOlder whether to add the fields of older API versions
     private record ResponseFormat(boolean hasTotals, boolean isListed, boolean isOlder) {}
 
-    /// A kind of objects.
+    /// One category of a disk usage response, such as images or volumes.
     ///
-    /// @param totalsField     its field since API 1.52
-    /// @param legacyField    its older field
-    /// @param bytes   size of all of them
-    /// @param reclaimableBytes    size of an object if it is unused, otherwise 0
+    /// @param totalsField the name of the category's field since API 1.52
+    /// @param legacyField the name of the older field, which lists the objects
+    /// @param bytes the total size of all objects
+    /// @param reclaimableBytes the bytes that removing an unused object would reclaim
     private record UsageCategory(
             String totalsField, String legacyField, long bytes, Predicate<JsonNode> isActive, ToLongFunction<JsonNode> reclaimableBytes) {
         void writeTo(ObjectNode node, ArrayNode items, ResponseFormat form) {
@@ -195,7 +202,8 @@ public final class DiskUsageCalls {
         return all;
     }
 
-    /// What builds keep besides the results of their steps, which are images.
+    /// Returns a record for each non-empty build cache directory. The results of build steps are not included, but
+    /// count as images.
     private ArrayNode buildCaches() throws IOException {
         ArrayNode all = JsonBodies.object().putArray("all");
         for (BuildCacheDirectory cache : CACHES) {

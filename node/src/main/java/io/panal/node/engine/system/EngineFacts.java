@@ -6,15 +6,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/// Facts about this daemon, for `version` and `info`.
+/// Describes this daemon for `docker version` and `docker info`.
 ///
-/// @param engineId this host's id, kept over restarts
-/// @param version version of Panal
-/// @param build commit and time of the build
-/// @param containerdVersion version of containerd
-/// @param runcVersion version of runc
-/// @param dataRoot directory that must survive a reboot
-/// @param settings present settings
+/// @param engineId this host's ID, which is stable across restarts
+/// @param version the version of Panal
+/// @param build the commit and time of the build
+/// @param dataRoot the directory for data that must survive a reboot
+/// @param settings the source of the current settings
 public record EngineFacts(
         String engineId,
         String version,
@@ -23,12 +21,12 @@ public record EngineFacts(
         String runcVersion,
         Path dataRoot,
         Supplier<Settings> settings) {
-    /// Settings that may change while the daemon runs.
+    /// The daemon settings in `docker info` that may change while the daemon runs.
     ///
-    /// @param labels engine labels
-    /// @param insecureRegistries hosts and ranges that may use plain HTTP
-    /// @param registryMirrors URLs of mirrors of Docker Hub
-    /// @param proxies the proxies, by the names of their variables, such as `HTTP_PROXY`
+    /// @param labels the engine labels
+    /// @param insecureRegistries the hosts and address ranges that may use plain HTTP
+    /// @param registryMirrors the URLs of Docker Hub mirrors
+    /// @param proxies the proxy settings by environment variable, such as `HTTP_PROXY`
     public record Settings(
             Map<String, String> labels,
             List<String> insecureRegistries,

@@ -21,26 +21,32 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// `/events`.
+/// Handles `GET /events`, which streams the daemon's past and live events to a client.
 public final class EventCalls {
     private static final List<String> TYPES =
             List.of("config", "container", "image", "network", "node", "secret", "service", "volume");
     private static final long POLL_INTERVAL_MILLIS = 1000;
+    /// The first minor API version that has `create` events for images.
     private static final int WITH_IMAGE_CREATE_EVENTS = 46;
+    /// The first minor API version whose events omit the legacy fields.
     private static final int WITHOUT_OLD_FIELDS = 52;
     private static final String NDJSON_TYPE = "application/x-ndjson";
     private static final String JSON_SEQUENCE_TYPE = "application/json-seq";
-    /// First character of each record in a JSON sequence (RFC 7464).
+    /// The first character of each record in a JSON sequence (RFC 7464).
     private static final String RECORD_SEPARATOR = "\u001e";
 
     private final EventFeed feed;
     private final Clock clock;
 
+    /// Creates the events handler.
+    ///
+    /// @param clock the clock against which `since` and `until` are evaluated
     public EventCalls(EventFeed feed, Clock clock) {
         this.feed = feed;
         this.clock = clock;
     }
 
+    /// Registers the handler of `GET /events`.
     public void routes(Router router) {
         router.on("GET", "/events", this::events);
     }
@@ -72,7 +78,7 @@ public final class EventCalls {
         }
     }
 
-    /// Writes events in the format that the client wants.
+    /// Writes events to a response, in the media type and API version that the client requested.
     private record EventWriter(Call call, OutputStream out) {
         void write(EngineEvent event) throws IOException {
             String begin = negotiateMediaType(call).equals(JSON_SEQUENCE_TYPE) ? RECORD_SEPARATOR : "";
@@ -82,7 +88,7 @@ public final class EventCalls {
         }
     }
 
-    /// Returns the first of the two special media types that the client accepts, otherwise JSON.
+    /// Returns NDJSON or JSON sequence, whichever comes first in the `Accept` header, and otherwise plain JSON.
     private static String negotiateMediaType(Call call) {
         String accepted = call.exchange().header("Accept").orElse("");
         return Stream.of(accepted.split(","))
@@ -92,13 +98,15 @@ public final class EventCalls {
                 .orElse(Exchange.JSON);
     }
 
-    /// Whether this version of the API has events of this kind.
+    /// Returns whether the client's API version has events of this kind.
     private static boolean existsInApiVersion(EngineEvent event, ApiVersion version) {
         return version.isAtLeast(WITH_IMAGE_CREATE_EVENTS)
                 || !event.type().equals("image")
                 || !event.action().equals("create");
     }
 
+    /// Writes the matching events until the `until` time. Fails if the client reads so slowly that events are
+    /// lost.
     private void streamEvents(EventFeed.Listener listener, Predicate<EngineEvent> matches, Optional<Instant> until, EventWriter lines)
             throws IOException, InterruptedException {
         while (true) {
@@ -132,7 +140,8 @@ public final class EventCalls {
         return filters.matchesExactly("event", event.action()) || filters.matchesExactly("event", word);
     }
 
-    /// Matches `--filter service=web` by id or name.
+    /// Returns whether an event matches a filter such as `--filter service=web`, by ID prefix or name; true
+    /// without a filter for this type.
     private static boolean matchesObjectFilter(String type, EngineEvent event, Filters filters) {
         if (filters.all(type).isEmpty()) {
             return true;

@@ -17,7 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// Metrics of this host: dockerd's (observed with 28.5), the usual ones of Prometheus clients, and our own.
+/// Writes this host's Prometheus metrics: dockerd's metrics (observed with 28.5), the standard process metrics of
+/// Prometheus clients, and Panal's own.
 public record HostMetrics(EngineFacts facts, ContainerServices host, EventFeed events) {
     private static final Path PROC_SELF = Path.of("/proc/self");
 
@@ -83,6 +84,7 @@ public record HostMetrics(EngineFacts facts, ContainerServices host, EventFeed e
                 self.startInstant().map(start -> start.toEpochMilli() / 1e3).orElse(0.0));
     }
 
+    /// Returns a memory field of `/proc/self/status`, converted from KiB to bytes.
     private static double statusFieldBytes(List<String> status, String field) {
         return status.stream()
                 .filter(line -> line.startsWith(field + ":"))

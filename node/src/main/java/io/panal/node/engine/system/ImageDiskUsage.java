@@ -9,11 +9,11 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/// What images take on the disk. Each layer is there twice: as the blob that was pulled or built, and unpacked.
+/// The disk space that images use. Each layer is stored twice: as the blob that was pulled or built, and unpacked.
 ///
-/// @param bytes the size of all images, the swarm's registry and incomplete pulls together
-/// @param parts sizes of each image's parts, by the image's id
-/// @param users how many images contain a part
+/// @param bytes the total size of all images, the swarm's registry and incomplete pulls
+/// @param parts the sizes in bytes of each image's parts, by image ID
+/// @param users the number of images that contain each part
 record ImageDiskUsage(long bytes, Map<String, Map<String, Long>> parts, Map<String, Integer> users) {
     static ImageDiskUsage of(ImageStore store) throws IOException {
         Map<String, Map<String, Long>> parts = new HashMap<>();
@@ -45,6 +45,7 @@ record ImageDiskUsage(long bytes, Map<String, Map<String, Long>> parts, Map<Stri
         return bytesOfPartsUsedBy(image, 2);
     }
 
+    /// Returns the total size of the image's parts that at least `minImages` images contain.
     private long bytesOfPartsUsedBy(StoredImage image, int minImages) {
         return parts.getOrDefault(image.configuration().id(), Map.of()).entrySet().stream()
                 .filter(part -> users.getOrDefault(part.getKey(), 0) >= minImages)

@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// `/info`.
+/// Handles `GET /info`, which describes the host, the daemon and the node's swarm membership for `docker info`.
 public final class InfoCalls {
     private static final String DOCKER_HUB_INDEX_URL = "https://index.docker.io/v1/";
 
@@ -44,6 +44,7 @@ public final class InfoCalls {
     private final EventFeed events;
     private final NodeProxies proxies;
 
+    /// Creates the handler of `docker info` for this daemon.
     public InfoCalls(EngineFacts facts, Swarm swarm, ContainerServices host, EventFeed events, NodeProxies proxies) {
         this.proxies = proxies;
         this.facts = facts;
@@ -53,6 +54,7 @@ public final class InfoCalls {
         this.events = events;
     }
 
+    /// Registers the handler of `GET /info`.
     public void routes(Router router) {
         router.on("GET", "/info", this::info);
     }
@@ -107,7 +109,7 @@ public final class InfoCalls {
         JsonBodies.respondJson(call, 200, node);
     }
 
-    /// CDI devices, and the directories with their descriptions.
+    /// Adds the discovered CDI devices and the CDI spec directories to the info response.
     private void putCdiDevices(ObjectNode node) throws IOException {
         CdiDevices devices = new CdiDevices(containers.defaults().deviceDirectories());
         ArrayNode directories = node.putArray("CDISpecDirs");
@@ -217,7 +219,7 @@ public final class InfoCalls {
         node.put("ServerVersion", facts.version());
     }
 
-    /// Hides the password in a proxy's URL, like dockerd.
+    /// Returns the value of a proxy variable with the URL's password hidden, like dockerd.
     private static String maskedProxy(EngineFacts.Settings settings, String proxy) {
         return Proxies.maskCredentials(settings.proxies().getOrDefault(proxy, ""));
     }
@@ -241,7 +243,8 @@ public final class InfoCalls {
         node.putObject("InitCommit").put("ID", "");
     }
 
-    /// Answers without a quorum too: omits what cannot be read, and gives the reason.
+    /// Returns the `Swarm` object of the info response. Without a quorum, omits the fields that cannot be read and
+    /// sets `Error` to the reason.
     private ObjectNode swarmJson() {
         // Read first, because it waits until the membership has been restored after a restart.
         SwarmStanding standing = swarm.standing();

@@ -5,18 +5,22 @@ import java.util.List;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Converts `GET /info` to the format of older API versions.
+/// Converts the response of `GET /info` to the format of older Engine API versions.
 ///
-/// Observed with Docker 28.5, in all of its API versions.
+/// The formats were observed with Docker 28.5, in all supported API versions.
 final class LegacyInfoJson {
+    /// The first minor API version without the `AllowNondistributableArtifacts` fields.
     private static final int WITHOUT_FOREIGN_LAYERS = 47;
+    /// The first minor API version that has `Containerd`.
     private static final int WITH_CONTAINERD = 46;
+    /// The first minor API version that has `FirewallBackend`.
     private static final int WITH_FIREWALL = 49;
+    /// The first minor API version that has `DiscoveredDevices`.
     private static final int WITH_DEVICES = 50;
 
     private LegacyInfoJson() {}
 
-    /// Converts `GET /info`.
+    /// Converts the response of `GET /info` in place to the client's API version.
     static void adapt(ObjectNode info, ApiVersion version) {
         if (!version.isAtLeast(WITH_CONTAINERD)) {
             info.remove("Containerd");

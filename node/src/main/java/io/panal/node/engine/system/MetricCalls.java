@@ -16,7 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The list of problems in three forms: `/panal/problems`, `/healthz`, and a part of `/metrics` for Prometheus.
+/// Serves the Prometheus metrics, and the list of problems in three forms: `/panal/problems`, `/healthz`, and a
+/// part of `/metrics`.
 public final class MetricCalls {
     private final HostMetrics host;
     private final SwarmMetrics swarm;
@@ -24,12 +25,16 @@ public final class MetricCalls {
     private Optional<Diagnosis> cachedDiagnosis = Optional.empty();
     private Deadline cacheExpiry = Deadline.after(Duration.ZERO);
 
+    /// Creates the handlers for metrics and health.
+    ///
+    /// @param health the source of the list of problems
     public MetricCalls(HostMetrics host, SwarmMetrics swarm, Diagnosis.Source health) {
         this.host = host;
         this.swarm = swarm;
         this.health = health;
     }
 
+    /// Registers the handlers for metrics, `/healthz`, the list of problems and test alerts.
     public void routes(Router router) {
         addPublicRoutes(router, false);
         router.on(
@@ -44,7 +49,8 @@ public final class MetricCalls {
         router.on("GET", "/metrics", this::metrics).on("GET", "/healthz", call -> health(call, isUntrusted));
     }
 
-    /// Answers only these two paths, for an address that others in the network may reach.
+    /// Returns a handler that serves only `/metrics` and `/healthz`, for an address that untrusted clients in the
+    /// network may reach.
     public Handler publicHandler() {
         var router = new Router(Router::notFound);
         addPublicRoutes(router, true);
@@ -87,7 +93,10 @@ public final class MetricCalls {
                         problem.since().getEpochSecond()));
     }
 
-    /// Callers without a login get no causes of services, volumes and alerts, which may quote a program's output.
+    /// Responds to `/healthz` with the problems as text: status 200 if this node is healthy, otherwise 503.
+    ///
+    /// Unauthenticated callers do not get the causes for services, volumes and alerts, because a cause may quote a
+    /// program's output.
     private void health(Call call, boolean isUntrusted) throws IOException, InterruptedException {
         Diagnosis diagnosis = recentDiagnosis();
         List<String> lines = diagnosis.problems().stream()
@@ -108,7 +117,8 @@ public final class MetricCalls {
                         ((lines.isEmpty() ? "ok" : String.join("\n", lines)) + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
-    /// Anybody may ask the open routes, and must not keep the leader busy.
+    /// Returns the diagnosis, cached for one second. Anybody can call the public routes, and must not be able to
+    /// keep the leader busy.
     private synchronized Diagnosis recentDiagnosis() throws IOException, InterruptedException {
         if (cacheExpiry.isOver()) {
             cachedDiagnosis = Optional.of(health.diagnose(cachedDiagnosis.isEmpty()));

@@ -21,9 +21,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// Metrics of the swarm: swarmkit's (observed with dockerd 28.5) and our own.
+/// Writes the swarm's Prometheus metrics: swarmkit's metrics (observed with dockerd 28.5) and Panal's own.
 ///
-/// A manager reads its own copy of the state, so it answers without a leader too.
+/// A manager reads the local copy of the cluster state, so the metrics are available without a leader too.
 public record SwarmMetrics(Swarm swarm, NodeProxies proxies) {
     void write(Exposition out) {
         Swarm.Membership membership = swarm.membership();

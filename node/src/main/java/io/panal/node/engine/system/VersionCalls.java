@@ -17,21 +17,26 @@ import java.util.TreeMap;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// `/_ping`, `/version` and `/panal/path`, which tell a client whom it talks to; and the answers for plugins, search
-/// and checkpoints, which Panal does not have.
+/// Handles `/_ping`, `/version` and `/panal/path`, which identify the daemon to a client. Also responds to
+/// requests for plugins, search and checkpoints, which Panal does not support.
 public final class VersionCalls {
-    /// The Docker release with the API version that we serve. Clients compare it with the release that they need:
-    /// Testcontainers asks for 1.6, and our own version, which is among the components, is lower.
+    /// The Docker release whose API version Panal serves, reported as the server's version.
+    ///
+    /// Clients compare this value with a required minimum: Testcontainers needs 1.6, and Panal's own version,
+    /// which is listed among the components, is lower.
     private static final String COMPATIBLE_DOCKER_VERSION = "29.0.0";
 
     private final EngineFacts facts;
     private final Swarm swarm;
 
+    /// Creates the ping and version handlers for this daemon.
     public VersionCalls(EngineFacts facts, Swarm swarm) {
         this.facts = facts;
         this.swarm = swarm;
     }
 
+    /// Registers the handlers for ping, version and path identity, and the error responses for unsupported
+    /// features.
     public void routes(Router router) {
         router.on("GET", "/_ping", this::ping)
                 .on("HEAD", "/_ping", this::ping)
@@ -52,7 +57,8 @@ public final class VersionCalls {
                 .on("DELETE", "/containers/{name}/checkpoints/{checkpoint}", VersionCalls::refuseCheckpoints);
     }
 
-    /// Lets a client find out whether a path is the same file for it and for this daemon.
+    /// Responds with the identity of a file, so that a client can check whether a path is the same file for the
+    /// client and for this daemon.
     private static void identifyPath(Call call) throws IOException {
         String path = call.query().text("path");
         if (!path.startsWith("/") || path.indexOf(0) >= 0) {

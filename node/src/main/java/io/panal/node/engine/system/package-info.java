@@ -1,6 +1,6 @@
-/// Routes about the daemon itself: version, facts, events, disk usage, metrics.
+/// Serves the Engine API's routes about the daemon: version, info, events, disk usage and metrics.
 ///
-/// **Invariant:** changes nothing.
+/// **Invariant:** these routes change no state.
 @NullMarked
 package io.panal.node.engine.system;
 

@@ -17,7 +17,8 @@ import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// With this digest, nodes get the image from each other when its registry refuses them.
+/// Tests how a manager resolves and records the digest of a service's image. With the digest, nodes can fetch the
+/// image from each other when the registry rejects a pull.
 class ManagerDigestsTest {
     private static final Descriptor IMAGE = Descriptor.of("manifest", new byte[1]);
 

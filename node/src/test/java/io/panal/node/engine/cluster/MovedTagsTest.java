@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Tests how [MovedTags] resolves an image tag to the current digest during a service update.
 class MovedTagsTest {
     private static final String CLIENT = "Docker-Client/29.7.2 (linux)";
     private static final Descriptor NEW = Descriptor.of("manifest", new byte[1]);

@@ -17,7 +17,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A swarm's state with tasks of the services `web` and `agent` on two nodes.
+/// Provides a cluster state for tests, with tasks of the services `web` and `agent` on two nodes.
 public final class PlacedTasks {
     static final Instant NOW = Instant.parse("2026-01-02T03:04:05Z");
     public static final View VIEW = view();

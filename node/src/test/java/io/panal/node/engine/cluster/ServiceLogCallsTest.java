@@ -12,6 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/// Tests the validation of `tail` and the error frames of the service logs endpoint.
 class ServiceLogCallsTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "all", "0", "10"})
@@ -19,7 +20,8 @@ class ServiceLogCallsTest {
         assertThatCode(() -> ServiceLogCalls.validateTail(tail)).doesNotThrowAnyException();
     }
 
-    /// Docker's client fails when it reads this third kind of stream.
+    /// Verifies that a failure to read a log is sent as a frame of stream type 3. Docker's client fails on reading
+    /// such a frame.
     @Test
     void anUnreadableLogEndsTheStreamWithAnError() throws IOException {
         var out = new ByteArrayOutputStream();

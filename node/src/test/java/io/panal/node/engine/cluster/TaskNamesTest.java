@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Tests the lookup of a task by the names and IDs that Docker displays.
 class TaskNamesTest {
 
     @ParameterizedTest(name = "{0} is {1}")

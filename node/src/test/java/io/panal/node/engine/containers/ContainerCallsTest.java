@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/// Tests the parsing of the `limit` parameter of the container list.
 class ContainerCallsTest {
     @Test
     void aLimitRestrictsTheNumberOfContainers() throws Exception {

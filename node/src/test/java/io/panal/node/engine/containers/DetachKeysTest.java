@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Tests the parsing of detach keys, and the detection of the detach sequence in a container's stdin.
 class DetachKeysTest {
     @ParameterizedTest(name = "{0} ends the input {1}")
     @CsvSource({

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/// Tests reading the traffic counters of a container's network interfaces.
 class InterfaceCountersTest {
     @Test
     void countersAreParsedForEachInterfaceExceptLoopback() {

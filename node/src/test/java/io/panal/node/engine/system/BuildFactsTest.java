@@ -10,6 +10,7 @@ import java.time.Instant;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/// Tests reading build information, such as the build time, from the installed program.
 class BuildFactsTest {
     private static final Instant BUILT = Instant.parse("2026-11-22T18:58:28.5Z");
 
