@@ -26,6 +26,8 @@ class SourcesTest {
     private static final Pattern ASSUMPTION = Pattern.compile("\\bassum[e](True|False|That)\\([^;]*;");
     private static final Pattern THROWS = Pattern.compile("/// @throws (?:\\w+\\.)*(\\w+)");
     private static final Pattern OWN_AS_NAME = Pattern.compile("\\b(own|OWN)\\b");
+    private static final Pattern STORY_NAME = Pattern.compile("(?<![.:])\\b(said|told|asked|shown|given|each)\\b");
+    private static final Pattern TAG_WITHOUT_SUMMARY = Pattern.compile("(?m)^(?! *///).*\\n */// @");
     private static final Pattern FILTER_AS_IF = Pattern.compile("\\.(filter|takeWhile|dropWhile)\\(\\s*_\\s*->");
 
     /// Matches Java text blocks, string literals, character literals and comments.
@@ -161,6 +163,21 @@ class SourcesTest {
                 """;
         assertThat(codeLinesWith(OWN_AS_NAME, sample)).containsExactly(2, 3);
         assertThat(codeWith(OWN_AS_NAME)).as("name each thing for what it is").isEmpty();
+    }
+
+    @Test
+    void aVariableIsNamedForTheThingThatItHolds() {
+        assertThat(codeWith(STORY_NAME).stream().map(place -> place.replaceAll(".*/|:.*", "")))
+                .as("only these records have such a component, whose name is stored")
+                .containsOnly("ContainerState.java", "LocalNetwork.java", "EndpointSettings.java");
+    }
+
+    @Test
+    void aDocCommentBeginsWithASummary() {
+        assertThat("}\n    /// @return the name").containsPattern(TAG_WITHOUT_SUMMARY);
+        assertThat(Sources.filesEndingWith(".java"))
+                .filteredOn(source -> TAG_WITHOUT_SUMMARY.matcher(String.join("\n", Sources.lines(source))).find())
+                .isEmpty();
     }
 
     @Test

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// Enforces that untrusted files, such as the files of containers and images, are accessed only in the way that
-/// `docs/decisions/strangers-files.md` describes.
+/// `docs/decisions/untrusted-files.md` describes.
 ///
 /// The allow lists are compared exactly, so an obsolete exception fails the test.
 class UntrustedFilesTest {
@@ -36,11 +36,22 @@ class UntrustedFilesTest {
 
     /// A regex for the methods whose callers handle untrusted paths, or run under an untrusted root directory.
     private static final String UNTRUSTED_PATH_METHODS = "PrivateRoot\\.\\w+|FileHandle\\.\\w+|FileArchive\\.\\w+|Volume\\.data"
-            + "|Containers\\.(files|filesOf|ownFiles|writtenFiles)|LayerFiles\\.layers|WritableLayer\\.(upper|lower)"
-            + "|Accounts\\.under|ImagePaths\\.\\w+|Machines\\.root|Folder\\.(upper|data)";
+            + "|Containers\\.(accessFiles|accessImageFiles|accessLayerFiles|accessWritableLayer)|LayerFiles\\.layers|WritableLayer\\.(upper|lower)"
+            + "|Accounts\\.readFromRoot|ImagePaths\\.\\w+|Machines\\.root|MachineFolder\\.(upper|data)";
 
     private static final Pattern SHARED_PLACE =
             Pattern.compile("\"/proc\\b.*[\"/]root[\"/]|Path\\.of\\(\"(/dev/shm|/tmp|/var/tmp)\\b");
+
+    /// Verifies that no rename has silently taken a method out of the rule.
+    @Test
+    void everyListedSourceOfUntrustedPathsExists() {
+        List<String> methods = Code.MAIN.stream().flatMap(type -> type.getMethods().stream())
+                .map(method -> method.getOwner().getSimpleName() + "." + method.getName()).toList();
+        var patterns = Pattern.compile("(\\w+\\\\\\.)(\\(.*?\\)|[^|]+)").matcher(UNTRUSTED_PATH_METHODS).results()
+                .flatMap(entry -> Stream.of(entry.group(2).replaceAll("[()]", "").split("\\|")).map(name -> Pattern.compile(entry.group(1) + name)));
+
+        assertThat(patterns).isNotEmpty().allMatch(pattern -> methods.stream().anyMatch(pattern.asMatchPredicate()));
+    }
 
     @Test
     void onlyTrustedTreesAreWalkedByPath() {
@@ -51,7 +62,7 @@ class UntrustedFilesTest {
                         "AddressProbe", // the administrator's /etc/keepalived
                         "TraefikMounts", // the administrator's configuration of Traefik
                         "HostFeatures",
-                        "ControlGroups",
+                        "Cgroups",
                         "SecurityPlan", // the host's /dev and /sys
                         "PackageStep", // a copy of the JDK
                         "RegistryStorage", // names that the registry has checked
@@ -68,15 +79,15 @@ class UntrustedFilesTest {
                         "StepImages.isEmpty", // the container has ended
                         "VolumeCopy.isEmpty", // the volume's own directory, which no container can replace
                         "Volumes.hasFiles", // the same
-                        "Bundle.readOnly", // lists the host's /proc/sys
+                        "Bundle.readOnlyPaths", // lists the host's /proc/sys
                         // The daemon's own files:
                         "Journal.replay",
-                        "StoredSums.retain",
-                        "StoredSums.take",
-                        "StepImages.files",
+                        "ChecksumStore.retain",
+                        "ChecksumStore.open",
+                        "StepImages.exportFiles",
                         "HostMounts.countMounts",
-                        "Exports.files",
-                        "Git.beginning",
+                        "Exports.exportFiles",
+                        "Git.readTruncated",
                         "Repositories.write",
                         "Volumes.hasData",
                         "Volumes.list",

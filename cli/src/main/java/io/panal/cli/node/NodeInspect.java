@@ -4,7 +4,7 @@ import io.panal.cli.command.Arguments;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
-import io.panal.cli.shown.Inspection;
+import io.panal.cli.format.Inspection;
 import io.panal.client.session.CommandFailure;
 import java.io.IOException;
 import java.util.List;

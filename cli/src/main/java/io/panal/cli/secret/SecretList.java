@@ -4,7 +4,7 @@ import io.panal.cli.command.Arguments;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
-import io.panal.cli.shown.LabelColumn;
+import io.panal.cli.format.LabelColumn;
 import io.panal.cli.table.ListKind;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;

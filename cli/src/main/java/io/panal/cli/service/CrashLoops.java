@@ -1,6 +1,6 @@
 package io.panal.cli.service;
 
-import io.panal.cli.shown.FrameReader;
+import io.panal.cli.format.FrameReader;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RefusedException;
 import io.panal.client.engine.RequestPath;

@@ -2,9 +2,9 @@ package io.panal.cli.service;
 
 import io.panal.cli.command.Arguments;
 import io.panal.cli.command.Session;
-import io.panal.cli.shown.FrameReader;
-import io.panal.cli.shown.LabelColumn;
-import io.panal.cli.shown.NameLookups;
+import io.panal.cli.format.FrameReader;
+import io.panal.cli.format.LabelColumn;
+import io.panal.cli.format.NameLookups;
 import io.panal.client.engine.RefusedException;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.text.Text;

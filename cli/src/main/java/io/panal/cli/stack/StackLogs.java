@@ -6,7 +6,7 @@ import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.cli.service.LogPrefixes;
 import io.panal.cli.service.ServiceLogs;
-import io.panal.cli.shown.FrameReader;
+import io.panal.cli.format.FrameReader;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;

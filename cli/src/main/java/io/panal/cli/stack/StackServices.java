@@ -4,7 +4,7 @@ import io.panal.cli.command.Arguments;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
-import io.panal.cli.shown.ServiceRows;
+import io.panal.cli.format.ServiceRows;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.stack.StackPaths;

@@ -5,7 +5,7 @@ import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.OptionFiles;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
-import io.panal.cli.shown.SnapshotRows;
+import io.panal.cli.format.SnapshotRows;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
 import io.panal.core.access.Operation;

@@ -4,7 +4,7 @@ import io.panal.cli.command.Arguments;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
-import io.panal.cli.shown.Timestamps;
+import io.panal.cli.format.Timestamps;
 import io.panal.cli.table.Columns;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.Json;

@@ -2,7 +2,7 @@ package io.panal.cli.volume;
 
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Subcommand;
-import io.panal.cli.shown.Inspection;
+import io.panal.cli.format.Inspection;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;

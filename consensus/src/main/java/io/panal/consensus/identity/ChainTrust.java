@@ -34,7 +34,7 @@ abstract class ChainTrust extends X509ExtendedTrustManager {
         checkServerTrusted(chain, type);
     }
 
-    // A server that lists its issuers would prevent a node from sending a certificate of the former root.
+    // A server that lists its issuers would prevent a node from sending a certificate of the previous root.
     @Override
     public final X509Certificate[] getAcceptedIssuers() {
         return new X509Certificate[0];

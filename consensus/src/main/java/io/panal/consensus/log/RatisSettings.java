@@ -66,7 +66,7 @@ final class RatisSettings {
     }
 
     private static void configureLog(RaftProperties properties) {
-        // Snapshots and HostedState apply the cluster's settings, which may change at any time.
+        // Snapshots and RatisStateMachine apply the cluster's settings, which may change at any time.
         Snapshot.setAutoTriggerEnabled(properties, false);
         Snapshot.setCreationGap(properties, 1);
         Snapshot.setTriggerWhenStopEnabled(properties, false);

@@ -25,7 +25,7 @@ import java.util.Optional;
 /// another file takes the name later.
 ///
 /// Creating a handle does not really open the file (`O_PATH`), so a FIFO cannot block and a device is not touched.
-/// Names are bytes, because untrusted names need not be UTF-8. See `docs/decisions/strangers-files.md`.
+/// Names are bytes, because untrusted names need not be UTF-8. See `docs/decisions/untrusted-files.md`.
 public final class FileHandle implements Closeable {
     /// The number of the system call openat2, which is the same on all CPU architectures. `linux/openat2.h`
     /// describes the arguments.

@@ -514,8 +514,8 @@ public final class ManagerRole implements AutoCloseable {
             });
         }
 
-        /// Points forwarded requests at the new leader, and notifies the listeners. Only `leadershipGained`
-        /// and `leadershipLost` decide whether this manager leads.
+        /// Points forwarded requests at the new leader, and notifies the listeners. Only `onLeadershipGained`
+        /// and `onLeadershipLost` decide whether this manager leads.
         @Override
         public void onLeaderChanged(Optional<String> nodeId) {
             LOG.log(INFO, () -> "new leader node=" + nodeId.orElse("none"));

@@ -6,9 +6,9 @@ import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
-/// An address with a prefix length. It can stand for an interface's address or for a subnet.
-// The shape NUMBER stores the literal address, never a name that was looked up for it.
 /// An IPv4 or IPv6 address with a prefix length, such as `10.0.0.2/24`. The host bits may be set.
+///
+/// The shape NUMBER stores the literal address, never a name that was looked up for it.
 public record Cidr(
         @JsonFormat(shape = JsonFormat.Shape.NUMBER) InetAddress address, int prefix) {
     /// Matches two or more consecutive zero groups in an IPv6 address, which `::` can replace.

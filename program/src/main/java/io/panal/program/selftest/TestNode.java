@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.panal.cli.Cli;
 import io.panal.cli.command.Session;
-import io.panal.cli.shown.FrameReader;
+import io.panal.cli.format.FrameReader;
 import io.panal.client.engine.DaemonAddress;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.HttpConnection;

@@ -1,4 +1,4 @@
-package io.panal.cli.shown;
+package io.panal.cli.format;
 
 import io.panal.cli.table.Columns;
 import io.panal.client.json.JsonObject;

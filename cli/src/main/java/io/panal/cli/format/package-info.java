@@ -2,6 +2,6 @@
 ///
 /// **Invariant:** only converts values to text, and queries the daemon only for names.
 @NullMarked
-package io.panal.cli.shown;
+package io.panal.cli.format;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package io.panal.cli.shown;
+package io.panal.cli.format;
 
 import io.panal.core.template.TemplateFunction;
 import java.util.Map;

@@ -1,4 +1,4 @@
-package io.panal.cli.shown;
+package io.panal.cli.format;
 
 import io.panal.client.session.CommandFailure;
 import io.panal.core.text.Durations;
